@@ -27,7 +27,17 @@ test.each<[model: string, verdict: string, history: string]>([
   ['register', 'valid', '0 write 1; 1 read -> 1; 0 cas [1 2]; 1 read -> 2'],
   ['register', 'violated', '0 write 1; 0 write 2; 1 read -> 1'],
   ['register', 'valid', '0 write [1 2]; 1 read -> [1 2]'],
-  ['register', 'valid', '0 write "a"; 1 read -> "a"; 1 read -> nil'],
+  // A lost write, unless nil stands for a result that was not recorded.
+  ['register', 'unknown', '0 write "a"; 1 read -> "a"; 1 read -> nil'],
+  ['counter', 'unknown', '0 add 1; 0 add 1; 1 read -> 2; 1 read -> nil'],
+  ['set', 'unknown', '0 add 1; 1 read -> #{1}; 1 read -> nil'],
+  ['append', 'unknown', '0 append 1; 1 read -> [1]; 1 read -> nil'],
+  ['register', 'valid', '1 read -> nil; 0 write "a"; 1 read -> "a"'],
+  ['register', 'violated', '0 write "a"; 1 read -> nil; 1 read -> "b"'],
+  // Either add of a repeated element may be the one that a read saw.
+  ['set', 'violated', '1 read -> #{1}; 0 add 1; 0 add 1; 1 read -> #{1}'],
+  ['set', 'violated', '0? add 1; 2? add 1; 3 add 2; 1 read -> #{1 2}; 1 read -> #{2}'],
+  ['unique-ids', 'unknown', '0 generate -> 1; 1 generate -> nil'],
   ['register', 'violated', '0 write 1; 1 read -> "1"'],
   ['register', 'valid', '0 write #{:a :b}; 1 read -> #{:b :a}'],
   ['register', 'valid', '0 write {:a {:b 1 :c 2}}; 1 read -> {:a {:c 2 :b 1}}'],
@@ -88,7 +98,10 @@ test.each<[model: string, verdict: string, history: string]>([
   ['queue', 'violated', '0 enqueue 1; 1 dequeue -> 1; 1 dequeue -> 1'],
   ['queue', 'violated', '0 enqueue 1; 1 dequeue -> 2'],
   ['queue', 'violated', '0 enqueue 1; 0 enqueue 2; 1 drain -> [1]'],
-  ['queue', 'unknown', '0 enqueue 1; 0? enqueue 2; 1? dequeue; 1 drain -> [2]'],
+  ['queue', 'valid', '0 enqueue 1; 0? enqueue 2; 1? dequeue; 1 drain -> [2]'],
+  ['queue', 'violated', '0 enqueue 1; 0 enqueue 1; 1 drain -> [1]'],
+  ['queue', 'violated', '0 enqueue 1; 0 enqueue 1; 1 dequeue -> 1; 1 dequeue -> nil; 1 dequeue -> 1'],
+  ['queue', 'violated', '0 enqueue 1; 0 enqueue 2; 1 dequeue -> 2; 1 dequeue -> nil; 2? dequeue; 1 dequeue -> nil'],
   ['queue', 'violated', '0 enqueue [:a 1]; 0 enqueue [:b 1]; 1 dequeue [:a nil] -> [:a 1]; 1 dequeue [:a nil] -> [:a 1]'],
   ['queue', 'valid', '0 push 1; 0 push 2; 1 pop -> 2; 1 pop -> 1'],
   ['mutex', 'valid', '0 acquire; 0 release; 1 acquire; 1! acquire; 1 release'],
@@ -221,6 +234,7 @@ test.each<[model: HistoryModel, verdict: string, history: string]>([
   ['timestamps', 'valid', '0> generate; 1 generate -> 5; 0< generate -> 3; 1 generate -> 6'],
   ['timestamps', 'violated', '0 generate -> 1; 1 generate -> 3; 0 generate -> 2'],
   ['timestamps', 'violated', '0 generate -> 1; 1 generate -> 1'],
+  ['timestamps', 'violated', '0> generate; 1 generate -> 5; 0< generate -> 5'],
   // Nanoseconds exceed the precision of a double.
   ['timestamps', 'valid', '0 generate -> 1766412345678901234; 1 generate -> 1766412345678901235'],
   ['timestamps', 'violated', '0 generate -> 1766412345678901235; 1 generate -> 1766412345678901234'],
@@ -251,6 +265,8 @@ test('a FIFO queue that is too long for the search does not pass with repeated v
   const result = await check(asEdn(reordered.join('; ')), { model: 'fifo-queue' });
   expect(result.verdict).toBe('unknown');
   expect(JSON.stringify(result)).toMatch(/1 was enqueued more than once.*a new value for each operation/);
+  const inOrder = reordered.map(() => '0 enqueue 1; 0 enqueue 2; 1 dequeue -> 1; 1 dequeue -> 2');
+  expect(await check(asEdn(inOrder.join('; ')), { model: 'fifo-queue' })).toMatchObject({ verdict: 'valid' });
 });
 
 test.each<[model: HistoryModel, history: string, message: string]>([

@@ -15,7 +15,7 @@ export const timestamps: Checker = {
 };
 
 /**
- * Compares only operations that do not overlap.
+ * Operations that overlap may get their numbers in any order, but not the same number.
  * @throws HistoryStructureError for a result that is not a number
  */
 function checkTimestamps(operations: readonly Operation[]): CheckerVerdict {
@@ -24,16 +24,30 @@ function checkTimestamps(operations: readonly Operation[]): CheckerVerdict {
   const ended = answered.toSorted((a, b) => a.returnedAt - b.returnedAt);
   let next = 0;
   let highest: Operation | undefined;
+  const owners = new Map<number | bigint, Operation>();
   for (const later of answered) {
     for (let other = ended[next]; other !== undefined && other.returnedAt < later.calledAt; other = ended[++next])
       if (highest === undefined || numberOf(other) > numberOf(highest)) highest = other;
-    if (highest === undefined || numberOf(highest) < numberOf(later)) continue;
-    const [before, after] = [highest, later].map(({ output }) => describeValue(output));
-    const describe = ({ f, output }: Operation) => `${f} -> ${describeValue(output)}`;
-    return { ...examined, ...contradicted(`${after} was given out after ${before}`, [highest, later], describe) };
+    if (highest !== undefined && numberOf(highest) >= numberOf(later))
+      return {
+        ...examined,
+        ...contradicted(
+          `${describeValue(later.output)} was given out after ${describeValue(highest.output)}`,
+          [highest, later],
+          describe,
+        ),
+      };
+    const owner = owners.get(numberOf(later));
+    owners.set(numberOf(later), later);
+    if (owner !== undefined)
+      return { ...examined, ...contradicted(`${describeValue(later.output)} was given out twice`, [owner, later], describe) };
   }
   const gaps = [answered.length === 0 && noEvidence('no timestamp was given out', REMEDIES.moreOperations)];
   return { ...examined, ...conclude(undefined, gaps) };
+}
+
+function describe({ f, output }: Operation): string {
+  return `${f} -> ${describeValue(output)}`;
 }
 
 function numberOf({ index, output }: Operation): number | bigint {

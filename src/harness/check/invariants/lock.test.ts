@@ -153,6 +153,12 @@ test('a token must be above the highest earlier one, not only above the last', a
   });
 });
 
+test('a write of an owner that never got the lock leaves the verdict open', async () => {
+  const turn = (owner: number) => `0 invoke acquire {"owner":${owner}}\n0 ok true\n0 invoke release {"owner":${owner}}\n0 ok`;
+  const history = `${turn(1)}\n${turn(2)}\n1 invoke write {"owner":3}\n1 ok true`;
+  expect(await verdictOn(transcript(history), 'lock', 'exclusive')).toMatchObject({ verdict: 'unknown', unexamined: 1 });
+});
+
 test('a lock without a lease needs no times', async () => {
   const events = transcript(turn(1, true) + release(1) + turn(2, true)).map((event) => ({ ...event, timeNs: Number.NaN }));
   expect(await verdictOn(events, 'lock', 'exclusive')).toMatchObject({ verdict: 'valid' });

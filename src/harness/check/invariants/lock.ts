@@ -4,6 +4,8 @@
 // Data-Intensive Applications (2017), chapter 8.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type Exclusion, EXCLUSIONS } from '../../history/promises.ts';
 import { showName } from '../../history/value.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
@@ -63,7 +65,7 @@ interface Cases {
  * @throws HistoryStructureError for other functions or values
  */
 export function checkLock(store: OperationStore, promise: Exclusion): CheckerVerdict {
-  const { locks, refused, fenced } = locksIn(store);
+  const { locks, refused, fenced, ungranted } = locksIn(store);
   const [early, late, stale, tokens] = [none(), none(), none(), none()];
   const totals = { holders: 0, writes: 0, withToken: 0 };
   for (const lock of locks) {
@@ -119,18 +121,30 @@ export function checkLock(store: OperationStore, promise: Exclusion): CheckerVer
       reason: 'the lock was granted less than twice, which is too little to check',
       remedy: REMEDIES.moreOperations,
     });
-  // If all locks are stuck, the run's statistics show that. One stuck lock among several hides behind the grants of the others.
-  const stuck = locks.filter(isStuck).length;
-  if (stuck > 0 && stuck < locks.length)
+  if (ungranted > 0)
     findings.push({
       doubts: EXCLUSIONS,
-      reason: `${stuck} of ${locks.length} locks were still not free long after their last lease had expired`,
+      unexamined: ungranted,
+      reason: `${plural(ungranted, 'operation')} succeeded for an owner that the history does not show to have got the lock`,
+      remedy: 'Record each acquire, with the same owner and key as the operations of its holder',
+    });
+  // If all locks are stuck, the run's statistics show that. One stuck lock among several hides behind the grants of the others.
+  const stuck = locks.filter(isStuck);
+  if (stuck.length > 0 && stuck.length < locks.length)
+    findings.push({
+      doubts: EXCLUSIONS,
+      unexamined: sum(stuck, ({ refusals }) => refusals?.count ?? 0),
+      reason: `${stuck.length} of ${locks.length} locks were still not free long after their last lease had expired`,
       remedy: 'Make sure that the system frees a lock when its lease expires',
     });
   if (totals.writes === 0)
     findings.push({ doubts: ['fenced'], reason: 'no write was accepted: the client needs the function write' });
   else if (totals.withToken === 0)
-    findings.push({ doubts: ['fenced'], reason: 'there were no fencing tokens: acquire must resolve with { token }' });
+    findings.push({
+      doubts: ['fenced'],
+      unexamined: totals.writes,
+      reason: 'there were no fencing tokens: acquire must resolve with { token }',
+    });
   const counts = {
     holders: totals.holders,
     refused,
@@ -150,10 +164,11 @@ function note(cases: Cases, ...rows: number[]): void {
   if (cases.count++ === 0) cases.rows = [...new Set(rows)];
 }
 
-/** Groups the operations by lock. Also counts the acquires and the writes that returned false. */
-function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fenced: number } {
+/** Groups the operations by lock. Also counts the acquires and the writes that returned false, and the work of owners without a grant. */
+function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fenced: number; ungranted: number } {
   const locks = new Map<string | undefined, Lock>();
   let [refused, fenced] = [0, 0];
+  let ungranted = 0;
   for (let row = 0; row < store.size; row++) {
     const operation = store.at(row);
     const { f, key, index, outcome, output, calledAt, returnedAt } = operation;
@@ -171,7 +186,11 @@ function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fence
     }
     if (f !== 'hold' && f !== 'write' && f !== 'release')
       throw new HistoryStructureError(index, `an operation on a lock must be acquire, hold, write or release, not ${f}`);
-    if (holder === undefined) continue;
+    if (holder === undefined) {
+      // A client may well release a lock whose acquire got no response.
+      if (outcome === 'ok' && (f === 'hold' || (f === 'write' && output !== false))) ungranted++;
+      continue;
+    }
     // Closing a client ends its session, and a lock may end with the session. Cutting off an operation closes its client too.
     holder.wasClosed ||= operation.isClosed === true || operation.error === CUT_OFF;
     if (holder.wasClosed) holder.releasedAt = Math.min(holder.releasedAt, holder.activeAt);
@@ -183,7 +202,7 @@ function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fence
     // Without a token, the data cannot refuse the write of a holder whose session the run has ended.
     else if (holder.token !== undefined || !holder.wasClosed) lock.writes.push({ row, holder, calledAt, returnedAt });
   }
-  return { locks: [...locks.values()], refused, fenced };
+  return { locks: [...locks.values()], refused, fenced, ungranted };
 }
 
 function noteRefusal(lock: Lock, operation: Operation): void {

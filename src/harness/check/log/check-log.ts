@@ -84,6 +84,7 @@ export function checkLog(
   if (hasEmptyFinalRead)
     findings.push({
       doubts: BREAKS.lost,
+      unexamined: totals.acknowledged,
       reason: 'the final read of a log got no record at all, so its reader may not have started: raise convergeWithin',
     });
   if (totals.acknowledged === 0 && mayHaveOlder)
@@ -92,6 +93,7 @@ export function checkLog(
   if (totals.unread > 0)
     findings.push({
       doubts: BREAKS.lost,
+      unexamined: totals.unread,
       reason: `no poll reached ${totals.unread} acknowledged records: end the history with a read-all operation`,
     });
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
