@@ -8,7 +8,8 @@ import type { CheckerVerdict, Finding } from '../verdict.ts';
 import { findOvertaking } from './fifo-queue.ts';
 import { GUESSED_MOMENTS, numberCopies } from './queue-copies.ts';
 import { type QueueOrder, type SearchLimits, searchOrder } from './queue-search.ts';
-import { groupByItem, type Grouped, judgeQueue, type QueuePromise } from './queue.ts';
+import { groupByItem, type GroupedQueue } from './queue-items.ts';
+import { judgeQueue, type QueuePromise } from './queue.ts';
 
 const STRICT = 'strict-serializable';
 
@@ -46,7 +47,7 @@ export async function checkQueue(
   return judge([{ doubts: [STRICT], unexamined: operations.length, reason, remedy: REMEDIES.uniqueValues }]);
 }
 
-function isRightByGuess(operations: readonly Operation[], grouped: Grouped, order: QueueOrder): boolean {
+function isRightByGuess(operations: readonly Operation[], grouped: GroupedQueue, order: QueueOrder): boolean {
   // Without an order and without a response "empty", the counts of each value decide.
   if (order === 'any' && grouped.empties.length === 0) return true;
   return GUESSED_MOMENTS.some((share) => {

@@ -5,7 +5,7 @@
 
 import { keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
-import { takenBy } from './queue.ts';
+import { takenBy } from './queue-items.ts';
 
 /** Returns the operations of two values that left in the wrong order. Looks only at values that were enqueued once. */
 export function findOvertaking(operations: readonly Operation[]): Operation[] | undefined {

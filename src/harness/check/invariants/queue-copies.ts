@@ -3,13 +3,13 @@
 
 import { keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
-import { type Grouped, takenBy } from './queue.ts';
+import { type GroupedQueue, takenBy } from './queue-items.ts';
 
 /** The moments at which a guess takes operations to have happened, as a share of their duration. */
 export const GUESSED_MOMENTS = [0.5, 0, 1];
 
 /** Returns the history with unique values: the copies of a value leave in the order in which they came. */
-export function numberCopies(operations: readonly Operation[], { all }: Grouped, share: number): Operation[] {
+export function numberCopies(operations: readonly Operation[], { all }: GroupedQueue, share: number): Operation[] {
   const momentOf = ({ calledAt, returnedAt }: Operation): number => calledAt + share * (returnedAt - calledAt);
   const byMoment = (a: Operation, b: Operation): number => momentOf(a) - momentOf(b);
   const inputs = new Map<Operation, number>();

@@ -3,11 +3,11 @@
 import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import type { Finding } from '../verdict.ts';
-import type { Grouped, Item } from './queue.ts';
+import type { GroupedQueue, QueueItem } from './queue-items.ts';
 
 /** A time in which the queue certainly holds a copy of a value: from an enqueue's return to a removal's call. */
 interface Stay {
-  readonly item: Item;
+  readonly item: QueueItem;
   readonly enqueue: Operation;
   readonly removal: Operation | undefined;
 }
@@ -15,7 +15,7 @@ interface Stay {
 const endOf = ({ removal }: Stay): number => callOf(removal);
 
 /** For unique values, every response that this accepts is possible. */
-export function findFalseEmpty(grouped: Grouped): Finding[] {
+export function findFalseEmpty(grouped: GroupedQueue): Finding[] {
   const stays = listStays(grouped);
   const drainedFrom = findDrainStarts(grouped);
   let first = 0;
@@ -41,7 +41,7 @@ export function findFalseEmpty(grouped: Grouped): Finding[] {
  * Returns the stays, in the order of their beginnings. The copy of a value that arrived first gets the first of its dequeues.
  * Values that nobody saw again share the unanswered removals in the same way.
  */
-function listStays({ all, unanswered }: Grouped): Stay[] {
+function listStays({ all, unanswered }: GroupedQueue): Stay[] {
   const stays: Stay[] = [];
   for (const item of all) {
     if (item.hidesCopies) continue;
@@ -67,7 +67,7 @@ const earlier = (a: Removal, b: Removal): Removal => (callOf(a) <= callOf(b) ? a
 const later = (a: Removal, b: Removal): Removal => (callOf(a) >= callOf(b) ? a : b);
 
 /** Returns, for each drain, the position from which on it can have taken all its values. */
-function findDrainStarts({ all }: Grouped): Map<Operation, number> {
+function findDrainStarts({ all }: GroupedQueue): Map<Operation, number> {
   const starts = new Map<Operation, number>();
   for (const { enqueues, dequeues } of all) {
     const calledAt = enqueues[0]?.calledAt ?? 0;

@@ -7,7 +7,8 @@ import type { SearchOutcome } from '../conclude.ts';
 import { keyOf, type Model } from '../models/model.ts';
 import { objectModel, roleOfChange } from '../models/object-model.ts';
 import type { Operation } from '../operation.ts';
-import { describeQueueOperation, takenBy } from './queue.ts';
+import { takenBy } from './queue-items.ts';
+import { describeQueueOperation } from './queue.ts';
 
 /** Maximum dequeues and enqueues to search. The search copies the queue for every step. */
 const MAX_SEARCHED = 2_000;

@@ -5,14 +5,13 @@
 import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import type { Delivery } from '../../history/promises.ts';
-import { elementsOf, isSet } from '../../history/value.ts';
 import { LOST_OR_STALE } from '../../result/evidence.ts';
-import { describeValue, keyOf } from '../models/model.ts';
+import { describeValue } from '../models/model.ts';
 import type { Fate } from '../missing-writes.ts';
 import type { Operation } from '../operation.ts';
-import { HistoryStructureError } from '../operation.ts';
 import { type CheckerVerdict, type Finding, judged, sampleOf } from '../verdict.ts';
 import { findFalseEmpty } from './queue-empties.ts';
+import type { GroupedQueue, QueueItem } from './queue-items.ts';
 import { REMEDIES } from '../remedies.ts';
 
 export type QueuePromise = Delivery | 'strict-serializable';
@@ -20,31 +19,11 @@ const PROMISES = ['strict-serializable', 'exactly-once', 'at-least-once', 'at-mo
 const DELIVERING = ['exactly-once', 'at-least-once'] as const;
 const KEEPING = ['strict-serializable', ...DELIVERING] as const;
 
-export interface Item {
-  readonly value: unknown;
-  readonly enqueues: Operation[];
-  readonly dequeues: Operation[];
-  /** Whether the value is repeated, and a drain returned it in a set, which does not show how many copies it took. */
-  hidesCopies: boolean;
-}
-
-export interface Grouped {
-  readonly all: readonly Item[];
-  /** The operations that found the queue empty, in the order of their calls. */
-  readonly empties: readonly Operation[];
-  /** Removals whose outcome is unknown. A dequeue may have taken one value that is never seen again, and a drain all. */
-  readonly unanswered: readonly Operation[];
-  /** Whether the last successful removal left the queue empty. */
-  readonly isDrained: boolean;
-  /** Whether the history ends with final reads, whose purpose is to show that nothing was lost. */
-  readonly hasFinalReads: boolean;
-}
-
 /**
  * Checks what needs no search. For unique values, that is everything.
  * @param more the findings of a search
  */
-export function judgeQueue(grouped: Grouped, promise: QueuePromise, more: readonly Finding[] = []): CheckerVerdict {
+export function judgeQueue(grouped: GroupedQueue, promise: QueuePromise, more: readonly Finding[] = []): CheckerVerdict {
   const { all, empties, unanswered } = grouped;
   const duplicated = all.filter(({ enqueues, dequeues }) => enqueues.length > 0 && dequeues.length > enqueues.length);
   const losses = lossesIn(grouped);
@@ -87,46 +66,8 @@ export function judgeQueue(grouped: Grouped, promise: QueuePromise, more: readon
 
 const isAcknowledged = ({ outcome }: Operation): boolean => outcome === 'ok';
 
-/** Returns the values that a successful dequeue or drain took out. */
-export function takenBy({ f, output }: Operation): readonly unknown[] {
-  return f === 'drain' ? (elementsOf(output) ?? []) : output === null ? [] : [output];
-}
-
-/**
- * Groups `enqueue`, `dequeue` (nil if the queue was empty) and `drain` (all that was left).
- * @throws HistoryStructureError for other functions
- */
-export function groupByItem(operations: readonly Operation[]): Grouped {
-  const items = new Map<unknown, Item>();
-  const itemOf = (value: unknown) => {
-    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [], hidesCopies: false };
-    items.set(keyOf(value), item);
-    return item;
-  };
-  const empties: Operation[] = [];
-  const unanswered: Operation[] = [];
-  let isDrained = false;
-  for (const operation of operations) {
-    const { f, index, input, output, outcome } = operation;
-    if (f === 'enqueue') {
-      if (outcome !== 'fail') itemOf(input).enqueues.push(operation);
-    } else if (f !== 'dequeue' && f !== 'drain') {
-      throw new HistoryStructureError(index, `an operation on a queue must be enqueue, dequeue or drain, not ${f}`);
-    } else if (outcome === 'unknown') {
-      unanswered.push(operation);
-    } else if (outcome === 'ok') {
-      for (const value of takenBy(operation)) itemOf(value).dequeues.push(operation);
-      isDrained = f === 'drain' || output === null;
-      if (isDrained) empties.push(operation);
-    }
-  }
-  for (const item of items.values())
-    item.hidesCopies = item.enqueues.length > 1 && item.dequeues.some(({ f, output }) => f === 'drain' && isSet(output));
-  return { all: [...items.values()], empties, unanswered, isDrained, hasFinalReads: operations.some(({ isFinal }) => isFinal) };
-}
-
 /** Finds the first value that came out of the queue without having gone in before. */
-function impossibleItems(items: readonly Item[]): Finding[] {
+function impossibleItems(items: readonly QueueItem[]): Finding[] {
   let repeat: Finding | undefined;
   for (const { value, enqueues, dequeues } of items) {
     if (enqueues.length === 0)
@@ -144,7 +85,7 @@ function impossibleItems(items: readonly Item[]): Finding[] {
 }
 
 /** Returns the acknowledged enqueues of a value for which no dequeue is left. The last ones are the easiest to excuse. */
-function listLeft(item: Item): Operation[] {
+function listLeft(item: QueueItem): Operation[] {
   if (item.hidesCopies) return [];
   const acknowledged = item.enqueues.filter(isAcknowledged).sort((a, b) => a.returnedAt - b.returnedAt);
   if (acknowledged.length <= 1) return acknowledged.slice(item.dequeues.length);
@@ -160,7 +101,7 @@ function listLeft(item: Item): Operation[] {
  * Finds acknowledged values that never came out (`missing`). `lost` counts those that dequeues with an unknown outcome
  * cannot explain. Their loss is proven only if the queue ended empty. Otherwise the response "empty" may have been stale.
  */
-function lossesIn({ all, empties, unanswered, isDrained, hasFinalReads }: Grouped): {
+function lossesIn({ all, empties, unanswered, isDrained, hasFinalReads }: GroupedQueue): {
   missing: number;
   lost: number;
   fate: Fate;
