@@ -260,11 +260,10 @@ test('a FIFO queue that is too long for the search still keeps its order', async
   expect(await verdictWith(values.slice(2), ['2? dequeue'])).toBe('violated');
 });
 
-test('a FIFO queue that is too long for the search does not pass with repeated values', async () => {
+test('a long FIFO queue with repeated values is decided', { tags: 'heavy' }, async () => {
   const reordered = Array.from({ length: 501 }, () => '0 enqueue 1; 0 enqueue 2; 1 dequeue -> 2; 1 dequeue -> 1');
   const result = await check(asEdn(reordered.join('; ')), { model: 'fifo-queue' });
-  expect(result.verdict).toBe('unknown');
-  expect(JSON.stringify(result)).toMatch(/1 was enqueued more than once.*a new value for each operation/);
+  expect(result.verdict).toBe('violated');
   const inOrder = reordered.map(() => '0 enqueue 1; 0 enqueue 2; 1 dequeue -> 1; 1 dequeue -> 2');
   expect(await check(asEdn(inOrder.join('; ')), { model: 'fifo-queue' })).toMatchObject({ verdict: 'valid' });
 });

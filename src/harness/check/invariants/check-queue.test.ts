@@ -5,6 +5,8 @@ import { Random } from '../../../runtime/random.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import { type Operation, pairOperations } from '../operation.ts';
 import { drawBudget, judgeWithin } from '../testing/budgets.ts';
+import { transcript } from '../testing/transcript.ts';
+import { checkQueue } from './check-queue.ts';
 
 /** CHECK_SEEDS sets another number. */
 const SEEDS = Number(process.env['CHECK_SEEDS'] ?? 1_000);
@@ -96,3 +98,14 @@ test.each(['queue', 'fifo-queue'] as const)(
     expect(seen.unknown).toBeLessThan(SEEDS / 5);
   },
 );
+
+test('a search that gives up names the repeated value', async () => {
+  const calls = ['enqueue 1', 'enqueue 1', 'enqueue 2', 'enqueue 2'].map((call) => `0 invoke ${call}\n0 ok`);
+  const takes = [1, 2, 1, 2].map((value) => `1 invoke dequeue\n1 ok ${value}`);
+  const operations = await pairOperations(transcript([...calls, ...takes].join('\n')));
+  expect(await checkQueue(operations, 'strict-serializable', 'fifo', { maxSteps: 1 })).toMatchObject({
+    verdict: 'unknown',
+    unexamined: 8,
+    reason: '1 was enqueued more than once, and the search for an order of the copies gave up',
+  });
+});

@@ -10,9 +10,13 @@ import type { Operation } from '../operation.ts';
 import { takenBy } from './queue-items.ts';
 import { describeQueueOperation } from './queue.ts';
 
-/** Maximum dequeues and enqueues to search. The search copies the queue for every step. */
-const MAX_SEARCHED = 2_000;
-const MAX_STEPS = 200_000;
+/** The search copies the queue for every step. This limit on the values that it copies keeps its memory below a gigabyte. */
+const MAX_COPIED = 50_000_000;
+/** Steps that the search gets. A right history of a few clients needs some ten for each operation. */
+const MIN_STEPS = 200_000;
+const STEPS_PER_OPERATION = 50;
+/** Limit on the dequeues that stand for unanswered drains. */
+const MAX_UNSEEN = 2_000;
 
 export type QueueOrder = 'any' | 'fifo';
 export type SearchLimits = Pick<LinearizabilityOptions, 'signal' | 'clock' | 'timeLimitMs' | 'maxSteps'>;
@@ -42,17 +46,30 @@ export async function searchOrder(
   order: QueueOrder,
   limits: SearchLimits,
 ): Promise<OrderSearch> {
-  if (operations.length > MAX_SEARCHED) return { outcome: 'gave up' };
   const unseen = sum(operations, (each) => {
     if (each.f === 'enqueue') return each.outcome === 'fail' ? 0 : 1;
     return each.outcome === 'ok' ? -takenBy(each).length : 0;
   });
+  const unansweredDrains = operations.filter(({ f, outcome }) => f === 'drain' && outcome === 'unknown');
+  if (unansweredDrains.length * unseen > MAX_UNSEEN) return { outcome: 'gave up' };
   const steps = operations.flatMap((operation) => (operation.f === 'drain' ? splitDrain(operation, unseen, order) : operation));
-  if (steps.length > MAX_SEARCHED) return { outcome: 'gave up' };
-  const result = await checkLinearizability(steps, { maxSteps: MAX_STEPS, ...limits, model: queueModel(order) });
+  const maxSteps = Math.min(MIN_STEPS + STEPS_PER_OPERATION * steps.length, Math.ceil(MAX_COPIED / estimateBacklog(steps)));
+  const result = await checkLinearizability(steps, { maxSteps, ...limits, model: queueModel(order) });
   if (result.verdict !== 'violated') return { outcome: result.verdict === 'valid' ? 'found' : 'gave up' };
   const involved = new Set(result.explanation.witness.map(({ operation }) => operation.index));
   return { outcome: 'impossible', witness: operations.filter(({ index }) => involved.has(index)) };
+}
+
+/** Returns about the most values that the queue held, and at least 1. */
+function estimateBacklog(steps: readonly Operation[]): number {
+  let length = 0;
+  let longest = 1;
+  for (const { f, outcome, output } of steps) {
+    if (f === 'enqueue' && outcome !== 'fail') length++;
+    else if (outcome === 'ok' && output !== null) length--;
+    longest = Math.max(longest, length);
+  }
+  return longest;
 }
 
 /** @param unseen the number of values that no response shows. A drain without a response may have taken all of them. */
