@@ -47,12 +47,13 @@ export async function checkRegisterTransactions(operations: readonly Operation[]
   const readsFrom = new ReadsFrom(operations, options);
   const holding = new Set<ConsistencyModel>();
   let answer: Answer = { outcome: 'found' };
-  for (const model of CONSISTENCY_MODELS) {
+  // The requested model comes first, so that the others cannot use up its time.
+  for (const model of new Set([consistency, ...CONSISTENCY_MODELS])) {
     // The order of a client's own writes shows cycles that only the models with sessions forbid.
     const isPossible =
       found.satisfies.includes(model) ||
       (IN_SESSIONS.has(consistency) && !IN_SESSIONS.has(model) && model !== 'strict-serializable');
-    if (holding.has(model) || !isPossible) continue;
+    if (holding.has(model) || !isPossible || deadline.isTimeOver) continue;
     const steps = model === consistency ? MAX_STEPS : DETAIL_STEPS + DETAIL_STEPS_EACH * operations.length;
     const limits = { ...options, ...deadline.limitsLeft, maxSteps: Math.min(steps, options.maxSteps ?? steps) };
     // Read uncommitted forbids only what the dependencies show.

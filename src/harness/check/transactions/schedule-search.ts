@@ -42,8 +42,23 @@ export async function searchSchedule(
   deadline: Deadline,
   effort: Effort,
 ): Promise<OrderOutcome> {
-  return new ScheduleSearch(accesses, rules, effort).run(deadline);
+  const guessed = guessInstants(accesses).flatMap((instant) => (rules.hasSnapshots ? [instant, instant] : instant));
+  if (rules.keeps === 'real time') return new ScheduleSearch(accesses, rules, 'all', guessed, effort).run(deadline);
+  // Most systems that serve stale reads still commit in real time. Assuming that leaves few choices, and none that is far off.
+  const timely = new ScheduleSearch(accesses, rules, 'commits', guessed, effort);
+  const outcome = await timely.run(deadline);
+  if (outcome.outcome !== 'impossible') return outcome;
+  return new ScheduleSearch(
+    accesses,
+    rules,
+    'final reads',
+    guessed.map((_, node) => timely.placeOf(node)),
+    effort,
+  ).run(deadline);
 }
+
+/** What must follow the transactions that returned before it was called. Final reads always follow the writers among them. */
+type Timely = 'all' | 'commits' | 'final reads';
 
 /** Transaction t begins at the node `width * t`, and ends `width - 1` nodes later. Nodes for instants of real time follow. */
 class ScheduleSearch {
@@ -54,11 +69,12 @@ class ScheduleSearch {
   readonly #playback: Playback;
   #choices = 0;
 
-  constructor(accesses: readonly Access[], rules: ScheduleRules, effort: Effort) {
+  /** @param first an instant for each node of a transaction, to begin with */
+  constructor(accesses: readonly Access[], rules: ScheduleRules, timely: Timely, first: readonly number[], effort: Effort) {
     this.#accesses = accesses;
     this.#width = rules.hasSnapshots ? 2 : 1;
-    const instants = guessInstants(accesses).flatMap((instant) => (rules.hasSnapshots ? [instant, instant] : instant));
-    this.#known = [...this.#connectRealTime(rules, instants), ...this.#connectTransactions(rules)];
+    const instants = [...first];
+    this.#known = [...this.#connectRealTime(timely, instants), ...this.#connectTransactions(rules)];
     this.#order = new DynamicOrder(instants, effort);
     const writesOf = (node: number) =>
       (node === this.#end(this.#transactionOf(node)) ? this.#accessOf(node)?.writes : undefined) ?? [];
@@ -84,6 +100,10 @@ class ScheduleSearch {
       else conflict = this.#choose(...remedies);
     }
     return { outcome: 'found' };
+  }
+
+  placeOf(node: number): number {
+    return this.#order.placeOf(node);
   }
 
   #begin(transaction: number): number {
@@ -121,7 +141,7 @@ class ScheduleSearch {
   }
 
   /** Adds a chain of nodes to `instants`, and connects it from the returns and to the later calls. */
-  *#connectRealTime({ keeps }: ScheduleRules, instants: number[]): Generator<Edge> {
+  *#connectRealTime(timely: Timely, instants: number[]): Generator<Edge> {
     const returnOf = (transaction: number): number =>
       this.#accesses[transaction]?.operation.returnedAt ?? Number.POSITIVE_INFINITY;
     const byReturn = [...this.#accesses.keys()]
@@ -129,19 +149,22 @@ class ScheduleSearch {
       .sort((a, b) => returnOf(a) - returnOf(b));
     let returned = 0;
     let moment: number | undefined;
-    for (const [transaction, { operation }] of this.#accesses.entries()) {
-      if (keeps !== 'real time' && operation.isFinal !== true) continue;
+    for (const [transaction, { operation, writes }] of this.#accesses.entries()) {
+      const readsInTime = timely === 'all' || operation.isFinal === true;
+      if (!readsInTime && (timely === 'final reads' || writes.length === 0)) continue;
       const hasReturned = (): boolean => returnOf(byReturn[returned] ?? -1) < operation.calledAt;
       if (hasReturned()) {
-        const next = instants.push(operation.calledAt) - 1;
+        const next =
+          instants.push(timely === 'final reads' ? (instants[this.#begin(transaction)] as number) - 0.5 : operation.calledAt) - 1;
         if (moment !== undefined) yield { from: moment, to: next };
         moment = next;
         for (; hasReturned(); returned++) {
           const earlier = byReturn[returned] as number;
-          if (keeps === 'real time' || this.#accesses[earlier]?.writes.length !== 0) yield { from: this.#end(earlier), to: next };
+          if (timely !== 'final reads' || this.#accesses[earlier]?.writes.length !== 0)
+            yield { from: this.#end(earlier), to: next };
         }
       }
-      if (moment !== undefined) yield { from: moment, to: this.#begin(transaction) };
+      if (moment !== undefined) yield { from: moment, to: readsInTime ? this.#begin(transaction) : this.#end(transaction) };
     }
   }
 

@@ -1,5 +1,6 @@
 // The list of all rows of the test at size.
 
+import { BANK_ROWS } from './banks.ts';
 import { COLLECTION_ROWS } from './collections.ts';
 import { LOCK_ROWS } from './locks.ts';
 import { LOG_ROWS } from './logs.ts';
@@ -7,6 +8,7 @@ import { NUMBER_ROWS } from './numbers.ts';
 import { QUEUE_ROWS } from './queues.ts';
 import { REGISTER_ROWS } from './registers.ts';
 import type { AtSizeRow } from './row.ts';
+import { TRANSACTION_ROWS } from './transactions.ts';
 
 export const ROWS: readonly AtSizeRow[] = [
   ...REGISTER_ROWS,
@@ -15,4 +17,6 @@ export const ROWS: readonly AtSizeRow[] = [
   ...QUEUE_ROWS,
   ...LOCK_ROWS,
   ...LOG_ROWS,
+  ...BANK_ROWS,
+  ...TRANSACTION_ROWS,
 ];
