@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Hunt, huntSchema } from '../../result/documents/hunt.ts';
 import { type Removal, removeOne, withLessEvidence } from '../../verdict/testing/remove-evidence.ts';
 import { answerHunt, judgeHunt, planHunt } from './questions.ts';
+import type { Outcome } from './outcome.ts';
 import { endOf, type Plan, type SearchSpace } from './plan.ts';
 import { failing, searchSpaceFor, huntModel, type Model, createHuntTarget } from './testing/model.ts';
 import { huntText } from './text.ts';
@@ -116,6 +117,33 @@ describe('a hunt that finds nothing', () => {
   test('does not pass if no try was valid', async () => {
     const { hunt } = await huntModel(space, () => ({ doubts: ['late'] }), { budgetMs: 100_000 });
     expect([exitCodeOf(hunt), hunt.tries.length]).toEqual([96, 3]);
+  });
+
+  const gaveUp: Partial<Outcome> = { doubts: ['answers of set is undecided'], undecided: 'other' };
+
+  test('does not pass if the checker gives up after some faults, however many other tries pass', async () => {
+    const { hunt } = await huntModel(space, (plan) => (pausesLeader(plan) ? gaveUp : {}));
+    const open = hunt.tries.filter(({ outcome }) => outcome === 'invalid');
+    expect(open.length).toBeLessThan(hunt.tries.length / 2);
+    expect(exitCodeOf(huntSchema.parse(hunt))).toBe(96);
+    expect(renderHunt(hunt)).toContain(`try ${open[0]?.number} has no verdict, and no other try of its faults had one: answers`);
+    const [first, ...others] = Map.groupBy(open, ({ seed }) => seed).values();
+    expect([first?.length, new Set(others.map(({ length }) => length))]).toEqual([3, new Set([1])]);
+  });
+
+  test.for<[string, Partial<Outcome>, number]>([
+    ['passes', {}, 0],
+    ['fails', failing(), 95],
+  ])('plays the faults of an undecided try again, also beyond its budget, and that try %s', async ([, again, code]) => {
+    const { hunt } = await huntModel(space, (_plan, _random, number) => (number === 1 ? gaveUp : again), { budgetMs: 1 });
+    expect(hunt.tries[1]).toMatchObject({ stage: 'search', planned: hunt.tries[0]?.planned, durationMs: 40_000 });
+    expect(exitCodeOf(hunt)).toBe(code);
+  });
+
+  test('lets the load last longer if it ended before the system was back', async () => {
+    const model: Model = ({ durationMs }) => (durationMs < 100_000 ? { doubts: ['too soon'], undecided: 'recovery' } : {});
+    const { hunt } = await huntModel(real, model, { budgetMs: 1 });
+    expect([exitCodeOf(hunt), hunt.tries.map(({ durationMs }) => durationMs)]).toEqual([0, [40_000, 80_000, 160_000]]);
   });
 
   const withoutFaults = { ...space, choices: [] };

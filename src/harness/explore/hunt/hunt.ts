@@ -10,7 +10,7 @@ import type { Outcome } from './outcome.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { describeFault, describeLoadSizes } from './describe-plan.ts';
-import { answerHunt, planHunt } from './questions.ts';
+import { answerHunt, findOpenTry, planHunt } from './questions.ts';
 import type { PlannedQuestion } from '../../result/parts/questions.ts';
 
 /** The facts about a try (one run of the hunt) that are known before it runs. */
@@ -42,6 +42,8 @@ export interface Hunted {
 /** The search ends if the load could not start in this many tries in a row. */
 const MAX_BROKEN = 3;
 const MAX_DRAWS = 50;
+/** Chosen: the faults of an undecided try are played again at most this often. With fewer, chance leaves more hunts undecided. */
+const MAX_REPLAYS = 2;
 
 /** Searches for a failing plan, shrinks it, and repeats it. @throws ConfigurationError if no valid scenario can be drawn */
 export async function hunt(options: HuntOptions): Promise<Hunted> {
@@ -78,8 +80,9 @@ class Hunter {
   async #search(): Promise<{ plan: Plan; finding: Finding; failure: HuntFailure } | undefined> {
     const { clock, budgetMs, signal } = this.#options;
     const hasTime = (): boolean => this.#tries.length === 0 || clock.now() - this.#startMs < budgetMs;
-    while (!signal.aborted && this.#broken < MAX_BROKEN && hasTime()) {
-      const plan = this.#draw();
+    let replay: Plan | undefined;
+    while (!signal.aborted && this.#broken < MAX_BROKEN && (replay !== undefined || hasTime())) {
+      const plan = replay ?? this.#draw();
       const { findings, number } = await this.#play(plan, 'search');
       const [finding] = findings;
       if (finding !== undefined) {
@@ -89,8 +92,21 @@ class Hunter {
       }
       await this.#report();
       if (finding && this.#failure) return { plan, finding, failure: this.#failure };
+      replay = this.#planReplay(plan);
     }
     return undefined;
+  }
+
+  /**
+   * Returns the plan that may decide what the last try has left open. Once a try stays undecided, the hunt cannot pass any more,
+   * and spends its time on new faults.
+   */
+  #planReplay(plan: Plan): Plan | undefined {
+    const { space } = this.#options;
+    const own = this.#tries.filter(({ seed }) => seed === plan.seed);
+    if (findOpenTry(this.#tries)?.seed !== plan.seed || own.length > MAX_REPLAYS) return undefined;
+    const longer = { ...plan, durationMs: 2 * plan.durationMs };
+    return own.at(-1)?.undecided === 'recovery' && space.problem(longer) === undefined ? longer : plan;
   }
 
   #draw(): Plan {

@@ -26,8 +26,24 @@ test('an INVALID run counts as nothing, unless it has a violation', () => {
   });
 });
 
-test('a run that is undecided counts as nothing', () => {
-  expect(outcomeWith({ checks: [{ ...check, verdict: 'unknown' }] }).doubts).toEqual(['answers of set is undecided']);
+test('a try is undecided for any doubt but a fault without an effect', () => {
+  const crashed = (tries: Tries[], loadEnd = 20) =>
+    countedScenario({ tries: [{ ok: 50 }, ...tries], faults: [CRASH], loadEnd, thresholds: { operations_failed: 'rate<1' } });
+  const recovered = crashed([{ in: AFTER, ok: 50 }]);
+  const faults = recovered.faults.map((fault) => ({ ...fault, proof: { ...fault.proof, proven: false } }));
+  const checks = [{ ...check, verdict: 'unknown' as const }];
+  expect(outcomeWith({ checks })).toMatchObject({ doubts: ['answers of set is undecided'], undecided: 'other' });
+  expect(outcomeWith({ ...recovered, faults, checks }).undecided).toBe('other');
+  expect(outcomeWith({ ...recovered, invalid: ['the final read failed'] }).undecided).toBe('other');
+  expect(outcomeWith(crashed([{ in: [6, 7], failed: 20 }], 7)).undecided).toBe('recovery');
+  for (const decided of [
+    recovered,
+    { ...recovered, faults },
+    { ...recovered, faults: [], invalid: ['every fault was skipped'] },
+    { ...recovered, faults: [...recovered.faults, ...faults], invalid: ['no effect'], invalidKinds: ['unproven-fault' as const] },
+    { ...recovered, checks: [...checks, check] },
+  ])
+    expect(outcomeWith(decided).undecided).toBeUndefined();
 });
 
 test('operations count as checked by a checker, a hook, the check of a request, or the checks of a flow', () => {

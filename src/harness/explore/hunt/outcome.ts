@@ -4,7 +4,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import { nameSubject } from '../../report/text/verdict/subject-sentences.ts';
-import { CHECK_FAILED, loadsWithCheck, nameOfCheck } from '../../result/evidence.ts';
+import { CHECK_FAILED, classifyInvalid, loadsWithCheck, nameOfCheck } from '../../result/evidence.ts';
 import type { Finding, HuntTry } from '../../result/documents/hunt.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
@@ -16,7 +16,7 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { isLateness } from '../../verdict/lateness.ts';
 import { theLoad } from '../../result/shown-names.ts';
 
-export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' | 'checked' | 'folder'> {
+export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'undecided' | 'faults' | 'checked' | 'folder'> {
   /** Whether the load never began. */
   readonly isBroken: boolean;
   /** The faults that were skipped, or had no observed effect. Default: none. */
@@ -39,8 +39,10 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
     ),
   ];
   const isBroken = scenario.status === 'failed' && scenario.durationMs === 0;
+  const undecided = findings.length > 0 || isBroken ? undefined : findUndecided(reasons, scenario);
   return {
     findings,
+    ...(undecided !== undefined && { undecided }),
     doubts: findings.length > 0 ? [] : isBroken ? [scenario.statusReason ?? 'it did not start'] : doubts,
     // Ignore the faults of an interrupted run: Ctrl-C may have ended a fault before its effect was observed.
     faults:
@@ -56,6 +58,21 @@ export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonl
       ),
     ],
   };
+}
+
+/**
+ * Says what a try without a finding has left open. A fault without an effect leaves nothing open, because it has tested nothing.
+ * Any other doubt may be the work of the faults, as when a system that has lost its data cannot be read back.
+ */
+function findUndecided(reasons: readonly Reason[], scenario: ScenarioResult): Outcome['undecided'] {
+  if (scenario.status === 'interrupted') return undefined;
+  const hasEffect = scenario.faults.some(({ proof }) => proof.proven);
+  const open = reasons.filter((reason) => {
+    if (reason.kind === 'invalid') return hasEffect && classifyInvalid(scenario)[reason.invalid] !== 'unproven-fault';
+    return reason.kind !== 'unproven-fault' && reason.kind !== 'unfinished-fault';
+  });
+  if (open.length === 0) return undefined;
+  return open.every(({ kind }) => kind === 'recovery-unknown' || kind === 'still-waiting') ? 'recovery' : 'other';
 }
 
 /** Counts the operations that a checker, a hook or a `check` has judged. */

@@ -43,5 +43,5 @@ export async function play(plan: Plan, number: number, options: PlayerOptions): 
   if (outcome.findings.length > 0) return { ...outcome, folder: name };
   await discardFolder(folder);
   const hung = `it was stopped, because it took ${formatDuration(overrunMs)} longer than its load (--step-timeout raises the limit)`;
-  return run.timedOut ? { ...outcome, doubts: [hung, ...outcome.doubts] } : outcome;
+  return run.timedOut ? { ...outcome, doubts: [hung, ...outcome.doubts], undecided: 'other' } : outcome;
 }

@@ -72,6 +72,12 @@ function findMissingEvidence(tries: readonly HuntTry[]): { readonly reason: stri
       reason: 'no try counted, because none ended with a valid result',
       remedy: 'Raise --budget, or remove what makes tries INVALID.',
     };
+  const open = findOpenTry(tries);
+  if (open !== undefined)
+    return {
+      reason: `try ${open.number} has no verdict, and no other try of its faults had one: ${open.doubts[0]}`,
+      remedy: 'hunt.json has the faults of that try.',
+    };
   if (listProvenKinds(passed).length > 0) return undefined;
   if (tries.some(({ planned }) => planned.length > 0))
     return { reason: 'no fault had an observed effect in a try that counted', remedy: MORE_FAULTS };
@@ -81,6 +87,12 @@ function findMissingEvidence(tries: readonly HuntTry[]): { readonly reason: stri
     remedy:
       'Give the scenario a system that supports faults and a load that lasts long enough for one, or use a checked workload, check or verify.',
   };
+}
+
+/** Returns the first undecided try whose faults no other try has passed. Tries of the same faults have the same seed. */
+export function findOpenTry(tries: readonly HuntTry[]): HuntTry | undefined {
+  const hasPassed = (seed: number): boolean => tries.some((each) => each.seed === seed && each.outcome === 'passed');
+  return tries.find(({ undecided, wasInterrupted, seed }) => undecided !== undefined && !wasInterrupted && !hasPassed(seed));
 }
 
 function listProvenKinds(tries: readonly HuntTry[]): string[] {

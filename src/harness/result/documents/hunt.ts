@@ -35,6 +35,12 @@ const huntTry = z.strictObject({
   outcome: z.enum(['failed', 'passed', 'invalid']).describe('A try with a finding has failed, even if its run was INVALID'),
   findings: z.array(finding),
   doubts: z.array(z.string()).describe('Why a try without a finding is invalid'),
+  undecided: z
+    .enum(['recovery', 'other'])
+    .optional()
+    .describe(
+      'What an invalid try has left open. The search then plays its seed again, and does not pass unless such a try does',
+    ),
   wasInterrupted: z.literal(true).optional().describe('The try is invalid, because the hunt was interrupted during it'),
   faults: z.array(z.strictObject({ kind: z.string(), target: z.string(), proven: z.boolean() })).describe('Faults that began'),
   checked: count.describe('Operations whose results were checked'),
