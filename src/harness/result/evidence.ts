@@ -124,3 +124,9 @@ export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults }
   const unproven = faults.map(describeUnproven);
   return invalid.map((text) => (lateness.includes(text) ? 'lateness' : unproven.includes(text) ? 'unproven-fault' : 'other'));
 }
+
+/** Whether the scenario has a function `verify`, and all its rules hold. */
+export function isVerified({ checks }: Pick<ScenarioResult, 'checks'>): boolean {
+  const rules = checks.filter(({ hook }) => hook === 'verify');
+  return rules.length > 0 && rules.every(({ verdict }) => verdict === 'valid');
+}

@@ -7,6 +7,7 @@ import { isAboutFailures } from '../result/evidence.ts';
 import type { PassFailure } from '../result/parts/pass-failures.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
+import { isAboutWork } from '../verdict/background-work.ts';
 import { blamesSystem } from '../verdict/blame.ts';
 import { reasonsFor } from '../verdict/decide.ts';
 import { hasBlockedFailure } from '../result/parts/survey.ts';
@@ -27,10 +28,13 @@ export interface SurveyReasons {
 export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
   const failures = blameForDeaths('survey', result.casualties ?? []);
   const loadFailures: string[] = [];
-  for (const reason of reasonsFor(result).filter(blamesSystem)) {
+  const reasons = reasonsFor(result).filter(blamesSystem);
+  // Jobs may also fail because the short load is too high, or because a service behind the worker needs a blocked server.
+  const canJudgeWork = reasons.every(isAboutWork) && result.outside === undefined;
+  for (const reason of reasons) {
     const { kind, exitCode } = reason;
     const sentence = `in the survey, ${describeReason(reason, result) ?? kind}`;
-    if (kind === 'violation' || kind === 'script-stopped')
+    if (kind === 'violation' || kind === 'script-stopped' || canJudgeWork)
       failures.push({ pass: 'survey', exitCode, summary: summariseFailure(reason, [result]), reason: sentence });
     else if (kind !== 'casualty' && !isOnCalls(reason, result)) {
       const details = isOnFailedOperations(reason, result) ? describeShortLoad(result) : [];

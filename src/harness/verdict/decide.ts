@@ -5,6 +5,7 @@ import { classifyInvalid, hasNoSuccess, isAboutFailures, isUnmeasured, loadsWith
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
+import { judgeBackgroundWork } from './background-work.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
 import { findSpoiled, isLateness } from './lateness.ts';
@@ -52,6 +53,7 @@ function applyRules(scenario: ScenarioResult): Reason[] {
     ...judgeLoads(scenario),
     ...judgeSubjects(scenario),
     ...findStillSlow(scenario),
+    ...judgeBackgroundWork(scenario),
     ...findRedirectedFlows(scenario),
     ...doubtfulThresholds(scenario),
   ];

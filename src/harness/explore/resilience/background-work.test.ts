@@ -28,7 +28,6 @@ test.for<[Partial<LedgerEntry>, string[], string]>([
   [{}, [], 'Each failure test counts this background work of `api`'],
   [{ missing: 5 }, ['api: 5 of 40 writes not done'], ''],
   [{ twice: 2 }, ['api: 2 of 40 writes done twice'], ''],
-  [{ missing: 5, isActive: true }, [], 'still working off its backlog'],
   [{ missing: 5, effect: { ...effect, isDistinct: false, isCumulative: false } }, [], 'one write may stand for all'],
 ])('a row with the counts %j', async ([counts, labels, note]) => {
   const { rows, notes, variants } = await testModel(['api:db:restart'], withLedger(createLedger(counts)));
@@ -44,6 +43,28 @@ test('writes that may be lost leave the row without an answer, unless `verify` g
   const everyResult = { ...model.everyResult, checks: [{ hook: 'verify', verdict: 'valid' }] };
   const verified = await testModel(['api:db:restart'], { ...model, everyResult });
   expect([exitCodeOf(verified, false), verified.notes.join()]).toEqual([0, expect.stringMatching(/may be lost.*`verify` holds/)]);
+});
+
+test('a row does not pass while the worker is still at its backlog', async () => {
+  const matrix = await testModel(['api:db:restart'], withLedger(createLedger({ missing: 5, isActive: true })));
+  expect(matrix.rows).toMatchObject([{ weaknesses: [], problem: expect.stringContaining('still working off its backlog') }]);
+  expect(exitCodeOf(matrix, false)).toBe(96);
+});
+
+test.for([
+  ['db', 99],
+  ['mail', 0],
+] as const)('with a `verify` that holds, a repeated write to %s gives %i', async ([to, code]) => {
+  const model = withLedger(createLedger({ twice: 2, effect: { ...effect, to } }));
+  const everyResult = { ...model.everyResult, checks: [{ hook: 'verify', verdict: 'valid' }] };
+  expect(exitCodeOf(await testModel(['api:db:restart'], { ...model, everyResult }), false)).toBe(code);
+});
+
+test('a worker whose writes fail without any fault does not pass', async () => {
+  const reasons = [{ kind: 'unfinished-work', exitCode: 99, entry: 0 }];
+  const everyResult = { ledger: createLedger({ missing: 5, failed: 5 }), reasons };
+  const matrix = await testModel(['api:db:restart'], { everyResult });
+  expect([exitCodeOf(matrix, false), matrix.problem]).toEqual([96, expect.stringContaining('has not done 5 of 40 writes')]);
 });
 
 test("a worker's stop does not pass while one of its writes has no known route", async () => {

@@ -4,8 +4,10 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { findLedgerProblems } from '../../observe/ledger/ledger-findings.ts';
 import { describeUnsure, nameCauses, quoteCall, selectWorst } from '../../observe/ledger/ledger-sentences.ts';
+import { isVerified } from '../../result/evidence.ts';
 import { isExact, type LedgerEntry } from '../../result/parts/ledger.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { isRepeatVerified } from '../../verdict/background-work.ts';
 import { describeLoggedError } from './advice/member-evidence.ts';
 import type { RowEvidence } from './evidence.ts';
 import { rowId } from './rows.ts';
@@ -26,14 +28,9 @@ export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operati
   return mayMerge ? 'several jobs write the same values, so one write may stand for all of them' : undefined;
 }
 
-export function whyRepeatExcused({ result, giveUpMs }: RowEvidence): string | undefined {
+export function whyRepeatExcused(entry: LedgerEntry, { result, giveUpMs }: RowEvidence): string | undefined {
   if (giveUpMs !== undefined) return 'the callers repeated their requests too';
-  return isVerified(result) ? VERIFIED : undefined;
-}
-
-function isVerified({ checks }: ScenarioResult): boolean {
-  const rules = checks.filter(({ hook }) => hook === 'verify');
-  return rules.length > 0 && rules.every(({ verdict }) => verdict === 'valid');
+  return isRepeatVerified(entry, result) ? VERIFIED : undefined;
 }
 
 function whyDoubtExcused(entry: LedgerEntry, evidence: RowEvidence): string | undefined {
@@ -55,7 +52,11 @@ export function whyWorkUnknown(evidence: RowEvidence): string | undefined {
   const [doubtful] = selectWorst(unexcused ?? [], ({ unsure }) => unsure);
   if (doubtful !== undefined)
     return `${describeUnsure(doubtful)}. Raise --drain-timeout, or check them with a scenario's \`verify\``;
-  if (row.failure.actsOn !== 'worker' || isVerified(result)) return undefined;
+  if (isVerified(result)) return undefined;
+  const busy = result.ledger?.entries.find(({ missing, unsure, isActive }) => isActive && missing + unsure > 0);
+  if (busy !== undefined)
+    return `\`${busy.effect.from}\` was still working off its backlog when the wait ended, so lost work would not show: raise --drain-timeout, or lower --rate`;
+  if (row.failure.actsOn !== 'worker') return undefined;
   const shared = survey.ledger?.entries.find(({ effect }) => effect.from === row.to && effect.isShared === true);
   return shared && `it is not known which route causes ${quoteCall(shared.effect)}: test that route alone`;
 }
@@ -86,7 +87,7 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
       : [`\`${effect.from}\` had not done ${counts} ${formatDuration(waitedMs)} after the load, but ${excuse}.`];
   });
   const repeated = selectWorst(entries, ({ twice, surplus }) => twice + surplus).flatMap((each) => {
-    const excuse = each.twice > 0 ? whyRepeatExcused(evidence) : "they have new values, or may be a queue's own records";
+    const excuse = each.twice > 0 ? whyRepeatExcused(each, evidence) : "they have new values, or may be a queue's own records";
     const counts = `${plural(each.twice + each.surplus, 'more write')} of ${quoteCall(each.effect)}`;
     return excuse === undefined ? [] : [`\`${each.effect.from}\` made ${counts} than the requests call for, but ${excuse}.`];
   });

@@ -2,6 +2,7 @@
 
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
+import { isAboutWork } from '../../verdict/background-work.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Detection, LongerRun, Scope, Suspicion, WeaknessDetector } from './detector.ts';
@@ -106,14 +107,20 @@ function explains({ detector, operation }: Detected, effect: Scope & { readonly 
   return operation === undefined || effect.operation === undefined || operation.name === effect.operation.name;
 }
 
-/** Returns the run's failing reasons that no detection names. `RowEvidence.casualties` says which exits are no failure. */
+/**
+ * Returns the run's failing reasons that no detection names. `RowEvidence.casualties` says which exits are no failure. The detectors
+ * of background work judge the ledger with more evidence than one run has.
+ */
 function unnamedReasons(evidence: RowEvidence, detected: readonly Detected[]): Reason[] {
   const { result, casualties } = evidence;
   const isHarmlessExit = (reason: Reason): boolean =>
     reason.kind === 'casualty' && !casualties.some((casualty) => casualty === result.casualties?.[reason.casualty]);
   return reasonsFor(result).filter(
     (reason) =>
-      !isWarning(reason) && !isHarmlessExit(reason) && !detected.some((each) => each.detector.names?.(reason, each, evidence)),
+      !isWarning(reason) &&
+      !isHarmlessExit(reason) &&
+      !isAboutWork(reason) &&
+      !detected.some((each) => each.detector.names?.(reason, each, evidence)),
   );
 }
 

@@ -94,8 +94,8 @@ export function surveyProblem(run: SurveyRun, { loads }: ValidScenario, isJob: (
   const { result } = run;
   const casualty = result.casualties?.find(({ member }) => !isJob(member));
   if (casualty !== undefined) return casualty.reason;
-  const violation = reasonsFor(result).find(({ kind }) => kind === 'violation');
-  if (violation !== undefined) return `without any fault, ${describeReason(violation, result)}`;
+  const wrong = reasonsFor(result).find(({ kind }) => kind === 'violation' || kind === 'unfinished-work');
+  if (wrong !== undefined) return `without any fault, ${describeReason(wrong, result)}`;
   const details = sinceReady(run);
   const whole = details.calls.filter(({ kind }) => kind !== 'step');
   const broken = [...groupCalls(whole, loads), ...groupAssertions(details, loads)].find(mostlyFails);

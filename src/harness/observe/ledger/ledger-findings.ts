@@ -11,6 +11,8 @@ import { quoteLoggedError } from '../logs/logged-error.ts';
 import {
   describeCounts,
   describeHalfDone,
+  describeRepeated,
+  describeUnfinished,
   describeUnsteady,
   describeUnsure,
   nameCauses,
@@ -53,7 +55,7 @@ export function findLedgerProblems(run: LedgerRun, isSurvey = false): Finding[] 
       'unfinished-work',
       each,
       `Unfinished work in ${each.effect.from}: ${formatCount(each.missing)} of ${plural(each.expected, 'write')} not done after ${waited}`,
-      `\`${each.effect.from}\` has not done ${formatCount(each.missing)} of ${plural(each.expected, 'write')} for ${nameCauses(each.effect)}, ${waited} after the load.`,
+      `${describeUnfinished(each, ledger)}.`,
       [describeHalfDone(each, ledger), ...quoteError(each, run)],
     ),
   );
@@ -62,7 +64,7 @@ export function findLedgerProblems(run: LedgerRun, isSurvey = false): Finding[] 
       'repeated-work',
       each,
       `Repeated work in ${each.effect.from}: ${formatCount(each.twice)} of ${plural(each.expected, 'write')} done twice`,
-      `\`${each.effect.from}\` has done ${formatCount(each.twice)} of ${plural(each.expected, 'write')} for ${nameCauses(each.effect)} twice.`,
+      `${describeRepeated(each)}.`,
       [...quoteError(each, run), 'give each job a unique key, and store it with the result'],
     ),
   );
@@ -104,7 +106,7 @@ export function listLedgerNotes(run: LedgerRun): string[] {
 }
 
 /** Without a fault or an error, fewer writes under load may be what a debounce is meant to achieve. */
-function isUnfinished(entry: LedgerEntry, run: LedgerRun): boolean {
+export function isUnfinished(entry: LedgerEntry, run: LedgerRun): boolean {
   return entry.missing > 0 && !entry.isActive && (run.faults.length > 0 || entry.failed > 0 || quoteError(entry, run).length > 0);
 }
 

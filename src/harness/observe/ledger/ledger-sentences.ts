@@ -28,6 +28,14 @@ export function selectWorst(entries: readonly LedgerEntry[], count: (entry: Ledg
   return [...Map.groupBy(ranked, ({ effect }) => effect.from).values()].flatMap((own) => own.slice(0, 1));
 }
 
+export function describeUnfinished({ effect, missing, expected }: LedgerEntry, { waitedMs }: LedgerResult): string {
+  return `\`${effect.from}\` has not done ${formatCount(missing)} of ${plural(expected, 'write')} for ${nameCauses(effect)}, ${formatDuration(waitedMs)} after the load`;
+}
+
+export function describeRepeated({ effect, twice, expected }: LedgerEntry): string {
+  return `\`${effect.from}\` has done ${formatCount(twice)} of ${plural(expected, 'write')} for ${nameCauses(effect)} twice`;
+}
+
 export function describeCounts({ effect, expected, done }: LedgerEntry): string {
   return `the accepted requests of ${nameCauses(effect)} call for ${plural(expected, 'write')} to \`${effect.to}\`, and ${formatCount(done)} succeeded: ${quoteCall(effect)}`;
 }

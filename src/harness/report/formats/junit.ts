@@ -142,6 +142,9 @@ function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | unde
     case 'stopped-working':
     case 'outage':
       return `${reason.subject === undefined ? nameLoad(reason.load) : nameSubject(reason.subject, scenario)} keeps working`;
+    case 'unfinished-work':
+    case 'repeated-work':
+      return `${scenario.ledger?.entries[reason.entry]?.effect.from} has no ${reason.kind.replace('-', ' ')}`;
     case 'still-slow':
       return `${nameLoad(reason.load)} is fast again after the faults`;
     case 'redirected':

@@ -87,6 +87,9 @@ export const reason = z.discriminatedUnion('kind', [
     })
     .describe('Nothing succeeded any more, or for a long time, and no fault explains that. A warning if the evidence is weak'),
   z
+    .strictObject({ kind: z.enum(['unfinished-work', 'repeated-work']), exitCode, entry: indexInto('ledger.entries') })
+    .describe('The background work of accepted requests was lost, or done twice'),
+  z
     .strictObject({ kind: z.literal('still-slow'), exitCode, load: z.string(), operation: z.string(), beforeMs: ms, afterMs: ms })
     .describe('A warning. The median response times before the faults and in the phase `after`'),
   z

@@ -10,11 +10,11 @@ export const repeatedWork: WeaknessDetector = {
   kind: 'repeated-work',
   harm: 'wrong-data',
   remedy:
-    'A queue may deliver a job twice. Give each job a key, and store it with the result under a unique index, or send it as the Idempotency-Key. If the repeat is harmless, show that with `verify`, or accept it.',
+    'A queue may deliver a job twice. Give each job a key, and store it with the result under a unique index, or send it as the Idempotency-Key. If the repeat is harmless, accept it.',
   detect(evidence) {
     const { row, result, survey } = evidence;
-    if (whyRepeatExcused(evidence) !== undefined) return [];
-    return selectWorst(result.ledger?.entries ?? [], ({ twice }) => twice).map((entry): Detection => {
+    const unexcused = result.ledger?.entries.filter((each) => whyRepeatExcused(each, evidence) === undefined);
+    return selectWorst(unexcused ?? [], ({ twice }) => twice).map((entry): Detection => {
       const { effect, twice, expected } = entry;
       const isAlways = survey.ledger?.entries.some((each) => each.effect.id === effect.id && each.twice > 0) === true;
       return {

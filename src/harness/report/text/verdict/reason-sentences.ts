@@ -2,6 +2,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
 import { nameOfCheck } from '../../../result/evidence.ts';
 import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -69,6 +70,9 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'stopped-working':
     case 'outage':
       return describeOutage(reason, scenario);
+    case 'unfinished-work':
+    case 'repeated-work':
+      return describeWork(reason, scenario);
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
@@ -133,4 +137,12 @@ function describeBreakdown({ statusReason = 'no reason given', invalid }: Scenar
   // Use only the first line. Further lines may contain a program's output, which is shown in the scenario's section.
   const [why = ''] = statusReason.split('\n');
   return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
+}
+
+function describeWork({ kind, entry: at }: ReasonOf<'unfinished-work'>, { ledger }: ScenarioResult): string {
+  const counted = known(ledger, 'the ledger of a reason');
+  const entry = known(counted.entries[at], 'the entry of a reason');
+  return kind === 'repeated-work'
+    ? `${describeRepeated(entry)}. If that does no harm, set the scenario's backgroundWork.drainTimeout to '0s'`
+    : `${describeUnfinished(entry, counted)}. If a retry takes longer, raise the scenario's backgroundWork.drainTimeout`;
 }

@@ -10,7 +10,7 @@ import { listLedgerNotes } from '../../../observe/ledger/ledger-findings.ts';
 import { type DrainedLoad, summariseLedger } from '../../../observe/ledger/ledger-result.ts';
 import type { Ledger } from '../../../observe/ledger/ledger.ts';
 import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/recorded-writes.ts';
-import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
+import { type Effect, isExact, type LedgerEntry, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 import { describeOpenEffects, describeOpenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
 import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
@@ -44,12 +44,13 @@ export class RunLedger implements Observer {
     this.#links = links;
   }
 
-  async attach({ scenario: { backgroundWork }, options }: LaunchedRun): Promise<void> {
+  async attach({ scenario: { backgroundWork, faults, nemesis }, options }: LaunchedRun): Promise<void> {
     const { clock, signal, onStep, surveyed, startedSystem } = options;
     const links = this.#links.calls;
     if (links === undefined || backgroundWork?.drainTimeout === 0 || backgroundWork?.effects?.length === 0) return;
     // The timed pass has no agents, so the writes to SQLite would seem lost.
     const ofSurvey = surveyed?.result.ledger?.entries
+      .filter((entry) => (faults.length === 0 && nemesis === undefined) || isBalanced(entry))
       .map(({ effect }) => effect)
       .filter((effect) => isExact(effect) && effect.to !== SQLITE);
     this.#effects = backgroundWork?.effects ?? ofSurvey ?? [];
@@ -186,6 +187,11 @@ export class RunLedger implements Observer {
     const entries = ledger.entries.map((each) => ({ ...each, effect: rename(each.effect) }));
     return { ...ledger, entries, unsteady: ledger.unsteady.map(rename) };
   }
+}
+
+/** A write whose count was off even without a fault, as after a debounce, cannot show what a fault has lost or repeated. */
+function isBalanced({ missing, twice, surplus, isActive }: LedgerEntry): boolean {
+  return twice + surplus === 0 && (missing === 0 || isActive);
 }
 
 function mergeEffects(preferred: readonly Effect[], others: readonly Effect[]): Effect[] {

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { effectOf } from '../observe/ledger/testing/timed-ledger.ts';
+import { countedScenario } from '../verdict/testing/counted-scenario.ts';
+import { judgeSurveyPass } from './pass-failures.ts';
+
+test.for<[string, object, object, unknown[]]>([
+  ['fails the run', { ok: 50 }, {}, [expect.stringMatching(/^in the survey, `worker` has not done 2 of 10 writes/)]],
+  ['does not if the short load was too high', { ok: 30, failed: 20 }, {}, []],
+  ['does not if an outside server was blocked', { ok: 50 }, { outside: {} }, []],
+])('work that is lost in the survey %s', ([, tries, more, reasons]) => {
+  const entry = { effect: effectOf(), expected: 10, done: 8, missing: 2, twice: 0, failed: 2, isActive: false };
+  const ledger = { entries: [entry], waitedMs: 5_000 };
+  const { failures } = judgeSurveyPass({ ...countedScenario({ tries: [tries] }), ledger, ...more });
+  expect(failures.map(({ reason }) => reason)).toEqual(reasons);
+});

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { effectOf } from '../observe/ledger/testing/timed-ledger.ts';
+import { exitOf } from '../report/text/verdict/exit.ts';
+import { AFTER, countedScenario, CRASH } from './testing/counted-scenario.ts';
+import { decideInWords } from './testing/sentences.ts';
+
+function withWork({ effect, pass, hasFault = false, ...counts }, more = {}) {
+  const balanced = { expected: 10, done: 10, missing: 0, unsure: 0, twice: 0, surplus: 0, failed: 0, isActive: false };
+  const entries = [{ effect: effectOf({ name: 'INSERT a' }, effect), ...balanced, ...counts }];
+  const tries = [{ ok: 50 }, { in: AFTER, ok: 50 }];
+  const ledger = { entries, unsteady: [], accepted: 10, waitedMs: 30_000, pass };
+  return { ...countedScenario({ tries, faults: hasFault ? [CRASH] : [] }), ledger, ...more };
+}
+const logsError = { logPatterns: [{ member: 'worker', level: 'error', example: 'Error: no stock', count: 2, lastMs: 5 }] };
+const verified = { checks: [{ checker: 'verify', hook: 'verify', verdict: 'valid' }] };
+const stopped = { casualties: [{ member: 'db', what: 'ended', atMs: 5_500, reason: '', lastLines: [], excused: true }] };
+
+test('lost and repeated work fail the run', () => {
+  const scenario = withWork({ missing: 2, twice: 1, hasFault: true });
+  expect(decideInWords(scenario)).toEqual([
+    expect.stringMatching(/^99 `worker` has not done 2 of 10 writes for `POST \/a`, 30.0s after the load\. .*drainTimeout/),
+    expect.stringMatching(/^99 `worker` has done 1 of 10 writes for `POST \/a` twice/),
+  ]);
+  expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] }).code).toBe(99);
+});
+
+test.for([
+  ['all is done', { hasFault: true }, logsError, []],
+  ['writes got errors, and are missing', { missing: 2, failed: 2 }, {}, [99]],
+  ['the worker logged an error, and writes are missing', { missing: 2 }, logsError, [99]],
+  ['writes are missing without any error, as after a debounce', { missing: 2 }, {}, []],
+  ['the worker still works', { missing: 2, failed: 2, isActive: true }, {}, []],
+  ['the ratio is a guess', { missing: 2, failed: 2, effect: { isShared: true } }, {}, []],
+  ['the ledger is that of the survey', { missing: 2, hasFault: true, pass: 'survey' }, {}, []],
+  ['a member may stay down', { missing: 2, hasFault: true }, stopped, []],
+  ['some requests cause more writes than others', { twice: 2 }, {}, []],
+  ['verify holds, but a row was added twice', { twice: 2, hasFault: true }, verified, [99]],
+  ['verify holds, and a service was called twice', { twice: 2, hasFault: true, effect: { to: 'mail' } }, verified, []],
+  ['a service was called twice', { twice: 2, hasFault: true, effect: { to: 'mail' } }, {}, [99]],
+])('the verdict if %s', ([, work, more, codes]) => {
+  expect(decideInWords(withWork(work, more)).map((text) => Number.parseInt(text))).toEqual(codes);
+});
