@@ -66,6 +66,16 @@ test.for<[string, string, string, Parameters<typeof withDatabase>[0]]>([
   ['read-only', 'a short lifetime', 'passed', (sinceMs) => [sinceMs < 4_000 ? REFUSED : { connection: 2 }]],
 ])('%s with %s: %s', async ([row, , verdict, attempts]) => expect(await judge(row, withDatabase(attempts))).toBe(verdict));
 
+test('a `verify` that holds does not excuse a row that was inserted twice', async () => {
+  const everyResult = { checks: [{ hook: 'verify', checker: 'every order is shipped', verdict: 'valid' }] };
+  expect(
+    await judge(
+      'lost-response',
+      withDatabase(() => [LOST, LOST], { everyResult }),
+    ),
+  ).toBe('repeats INSERT');
+});
+
 describe('table-lock', () => {
   /** Both routes use the database. Unless `isCached`, `price` waits only beside `orders`. */
   function withSharedPool(blocked: Partial<LinkStatement>, { ofPrice = SELECT, isCached = false } = {}): Model {

@@ -109,7 +109,7 @@ test.each<[string, Client['call']]>([
   });
 });
 
-test('verify has the last word on repeats', async () => {
+test('verify has the last word on the repeats of a call to a service', async () => {
   const withVerify = (verdict: string): Model => ({
     result: () => ({ checks: [{ hook: 'verify', checker: 'verify', verdict }] }) as unknown as Partial<ScenarioResult>,
   });

@@ -6,7 +6,7 @@ export const REMEDIES = {
   poolTest:
     'Let the pool test a connection before it lends it, or drop one that its peer has closed. Repeat a read once on a new connection.',
   singleWrite:
-    'Do not repeat a write whose outcome is unknown, or give it a unique key that makes the repeat do nothing. If the repeat is harmless, show that with `verify`, or accept it.',
+    'Do not repeat a write whose outcome is unknown, or give it a unique key that makes the repeat do nothing. If the repeat is harmless, accept it.',
   readOnly:
     'Close a connection when a write on it fails as read-only. If you rely on a maximum lifetime of connections, raise --recovery to it.',
   lockTimeout:

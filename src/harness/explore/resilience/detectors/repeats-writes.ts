@@ -1,5 +1,6 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import type { LinkCall, LinkStatement } from '../../../result/documents/details.ts';
+import { isVerified } from '../../../result/evidence.ts';
 import { REMEDIES } from '../advice/remedies.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
@@ -67,7 +68,10 @@ function findRepeatedWrites(evidence: RowEvidence): RepeatedWrite[] {
   const found = [...Map.groupBy(writes, ({ route }) => route)].flatMap(([route, calls]) => judgeRoute(route, calls, evidence));
   const rules = result.checks.filter(({ hook }) => hook === 'verify');
   if (rules.length === 0 || rules.some(({ verdict }) => verdict === 'unknown')) return found;
-  const excuse = rules.every(({ verdict }) => verdict === 'valid') ? '`verify` holds' : undefined;
+  // A database has applied the write twice, and rules that hold may be about other data. A service may have recognised the repeat.
+  const isDatabase = callsOn(row, statements, members).length > 0;
+  if (isDatabase && isVerified(result)) return found;
+  const excuse = isVerified(result) ? '`verify` holds' : undefined;
   return found.map((each) => ({ ...each, excuse }));
 }
 
