@@ -133,6 +133,7 @@ test.each([
     outcome: 'ok',
     phase,
     responseTime: { p50 },
+    serviceTime: { p50, min: 0.1 },
   })) as ScenarioResult['statistics'];
   const scenario = { ...countedScenario({ tries: [{ in: [1, 20], ok: 900 }], faults: [CRASH] }), statistics };
   expect(sentencesOf(scenario)).toEqual(expected.map((text) => expect.stringContaining(text)));

@@ -110,6 +110,27 @@ describe('an operation that worked before a fault', () => {
   });
 });
 
+test.for<[string, { after?: object; load?: object; thresholds?: Story['thresholds'] }, number]>([
+  ['no response is quick again', {}, 99],
+  ['the only limit on times is for the baseline', { thresholds: { 'response_time{phase:baseline}': 'max<9' } }, 99],
+  ['the only limit on times is for another load', { thresholds: { 'response_time{load:b}': 'max<900' } }, 99],
+  ['a threshold allows that time', { thresholds: { 'response_time{phase:after}': 'max<900' } }, 0],
+  ['a threshold on the whole run allows it', { thresholds: { response_time: 'max<900' } }, 0],
+  ['some responses are quick, as from a cache that fills', { after: { p50: 200, min: 3 } }, 0],
+  ['there are few responses', { after: { min: 150 } }, 0],
+  ['the load rises', { load: { stages: [] } }, 0],
+  ['a load joins later', { load: { startTimeMs: 6_000 } }, 0],
+])('an operation that works again, but a hundred times slower: %s', ([, { after, load, thresholds = {} }, exitCode]) => {
+  const times = { baseline: { p50: 2, min: 1 }, after: after ?? { p50: 200, min: 150 } };
+  const statistics = Object.entries(times).map(([phase, serviceTime]) => {
+    return { load: 'a', operation: 'orders', outcome: 'ok', phase, responseTime: serviceTime, serviceTime };
+  });
+  const configuration = { loads: { a: { startTimeMs: 0, ...load } } };
+  expect(decideInWords({ ...scenarioOf(orders({ ok: 50 }), { thresholds }), statistics, configuration })).toEqual([
+    expect.stringContaining(`${exitCode} \`orders\` stayed slow after the crash of db`),
+  ]);
+});
+
 describe('in a flow', () => {
   test('the request is named, and not the step and iteration that fail with it', () => {
     const tries = [

@@ -102,6 +102,7 @@ function findQuestion(reason: Reason, { name, thresholds, checks, faults, loads 
     case 'not-recovered':
     case 'still-waiting':
     case 'recovery-unknown':
+    case 'still-slow':
       return topics.recovery();
     case 'load-without-success':
       return topics.load(known(loads[reason.load], 'the load of a reason').load);

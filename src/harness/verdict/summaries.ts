@@ -21,6 +21,7 @@ const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
   ['casualty', 'a service did not survive'],
   ['not-recovered', 'the system did not recover'],
   ['still-waiting', 'the system did not recover'],
+  ['still-slow', 'the system did not recover'],
   ['unfinished-work', 'accepted work was not done'],
   ['repeated-work', 'accepted work was done twice'],
   ['stopped-working', 'the system stopped working'],

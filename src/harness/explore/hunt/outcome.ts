@@ -29,7 +29,7 @@ const FAILED_CHECK = 'a check of a flow fails';
 export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonly Member[]): Outcome {
   const [scenario] = run.scenarios;
   if (scenario === undefined) return brokenOutcome(run.exit.reasons.join('; '));
-  // A hunt judges no times, so a try with a late generator counts.
+  // A hunt judges no response times, so a try with a late generator counts.
   const reasons = reasonsFor(scenario).filter((reason) => !isWarning(reason) && !isLateness(reason, scenario));
   const findings = reasons.flatMap((reason) => findingsFor(reason, scenario, members));
   const doubts = [
@@ -122,6 +122,8 @@ function failureKind(reason: Reason, scenario: ScenarioResult): string | undefin
       return reason.exitCode === EXIT.thresholds
         ? `${reason.subject === undefined ? theLoad(reason.load) : nameSubject(reason.subject, scenario)} stops working`
         : undefined;
+    case 'still-slow':
+      return `${theLoad(reason.load)} stays slow`;
     case 'no-progress':
       return `${nameSubject(reason.subject, scenario)} makes no progress`;
     case 'never-succeeded':

@@ -91,7 +91,9 @@ export const reason = z.discriminatedUnion('kind', [
     .describe('The background work of accepted requests was lost, or done twice'),
   z
     .strictObject({ kind: z.literal('still-slow'), exitCode, load: z.string(), operation: z.string(), beforeMs: ms, afterMs: ms })
-    .describe('A warning. The median response times before the faults and in the phase `after`'),
+    .describe(
+      'The median response times before the faults and in the phase `after`. A warning if some responses were quick again',
+    ),
   z
     .strictObject({ kind: z.literal('redirected'), exitCode, load: z.string(), place: z.string(), count, requests: count })
     .describe('A warning. `count` of the `requests` of a flow were redirected to `place`'),

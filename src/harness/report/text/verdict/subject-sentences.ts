@@ -84,13 +84,16 @@ export function describeOutage(reason: ReasonOf<'outage'>, scenario: ScenarioRes
 }
 
 export function describeStillSlow(
-  { load, operation, beforeMs, afterMs }: ReasonOf<'still-slow'>,
+  { load, operation, beforeMs, afterMs, exitCode }: ReasonOf<'still-slow'>,
   scenario: ScenarioResult,
 ): string {
   const subject = scenario.subjects?.find((each) => each.load === load && each.name === operation && each.kind !== 'check');
   const name = showSubject(subject ?? { kind: 'operation', load, name: operation }, scenario);
   const faults = scenario.faults.length === 1 ? nameFault(0, scenario) : 'the faults';
-  return `${name} stayed slow after ${faults}: its median was ${formatDuration(afterMs)} after the recovery time, and ${formatDuration(beforeMs)} before. To fail the run, set a threshold on response_time{phase:after}`;
+  const slow = `${name} stayed slow after ${faults}: its median was ${formatDuration(afterMs)} after the recovery time, and ${formatDuration(beforeMs)} before`;
+  return exitCode === EXIT.passed
+    ? slow
+    : `${slow}, and no response was quick again. To allow that, raise the option recovery, or set a threshold on response_time{phase:after}`;
 }
 
 /** Names a subject, such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
