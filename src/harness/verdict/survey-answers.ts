@@ -8,9 +8,13 @@ import { toErrorCode } from '../result/survey-failures.ts';
 import { hasBlockedFailure, type SurveyedRoute, type SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { ScenarioTopics } from './scenario-topics.ts';
-import { namesInShort } from '../../runtime/numbers.ts';
+import { isUnanswered } from '../result/parts/subjects.ts';
+import { formatCount, namesInShort } from '../../runtime/numbers.ts';
 import type { DataGrowth } from '../result/parts/data-growth.ts';
 import { answerSuite } from './suite-answers.ts';
+
+/** Matches the error codes of a server that could not handle a request. */
+const BREAKDOWN = /^(?:HTTP_5\d\d|ECONNRESET|INTERNAL)$/;
 
 export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
@@ -20,6 +24,7 @@ export function answerPasses(scenario: ScenarioResult): Question[] {
     ...answerSurvey(scenario),
     ...listBlockedRoutes(scenario),
     ...(scenario.dataGrowth ? [answerGrowth(scenario.name, scenario.dataGrowth)] : []),
+    ...listBrokenByData(scenario),
     ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason })),
   ];
 }
@@ -82,6 +87,26 @@ function failsOnlyInSurvey({ load, name, sent, failed }: SurveyedRoute, { reques
   // A load of one URL names its requests by their method alone.
   const named = ofLoad.find((row) => row.name === name) ?? (ofLoad.length <= 2 ? ofLoad[0] : undefined);
   return sent > 0 && failed === sent && named !== undefined && named.failed < named.count;
+}
+
+/** Lists the routes that break with more data. A refusal such as 409 may be a quota, and a failed check may expect little data. */
+function listBrokenByData({ name: scenario, dataGrowth }: ScenarioResult): Question[] {
+  return (dataGrowth?.routes ?? []).flatMap(({ name, failed }): Question[] => {
+    if (failed === undefined) return [];
+    const code = toErrorCode(failed.failure);
+    if (!BREAKDOWN.test(code) && !isUnanswered([{ code }])) return [];
+    return [
+      {
+        topic: 'growth test',
+        name: scenario,
+        figure: name,
+        answer: 'failed',
+        exitCode: EXIT.thresholds,
+        summary: 'a route fails with more data',
+        reason: `${name} worked with less data, but all its requests failed at the size ${formatCount(failed.size)} (${code})`,
+      },
+    ];
+  });
 }
 
 /** Answers whether the experiment has worked. */
