@@ -47,6 +47,8 @@ export interface Evidence {
   readonly reached: Reached;
   /** The highest number of open connections, by `linkName`. */
   readonly maxOpen: ReadonlyMap<string, number>;
+  /** The members' figures for each second. `result` has fewer for a long run. */
+  readonly resources?: readonly MemberResources[] | undefined;
   /** The plans of the slow statements that links have seen. */
   readonly plans?: PlanBook | undefined;
   /** The critical-path steps of the sampled requests. */

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { largestOf } from '../../../runtime/intervals.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import type { Call } from '../calls/call.ts';
@@ -39,10 +40,12 @@ export async function withDiagnosis(
   folder: string,
   calls?: CallAnalysis,
   surveyed?: ScenarioResult,
+  resources?: readonly MemberResources[],
 ): Promise<ScenarioResult> {
   try {
     const file = result.traces?.file;
-    return diagnose(result, file === undefined ? new Map() : await readTraces(join(folder, file)), log, calls, surveyed);
+    const spans = file === undefined ? new Map<string, ReceivedSpan[]>() : await readTraces(join(folder, file));
+    return diagnose(result, spans, log, calls, surveyed, resources);
   } catch (error) {
     return {
       ...result,
@@ -59,6 +62,7 @@ export async function withDiagnosis(
  * @param spans spans of the kept traces, by trace id
  * @param calls what the links have read
  * @param surveyed the result of the system on which they have read it, if that is not the timed one
+ * @param resources the members' figures for each second
  */
 export function diagnose(
   result: ScenarioResult,
@@ -66,6 +70,7 @@ export function diagnose(
   log: SpanLog,
   calls?: CallAnalysis,
   surveyed: ScenarioResult = result,
+  resources?: readonly MemberResources[],
 ): ScenarioResult {
   const activity = new Activity(log, Date.parse(result.startedAt));
   const rename = namesInSpans(activity.services, result);
@@ -85,6 +90,7 @@ export function diagnose(
         sample,
         steps,
         maxOpen,
+        resources,
         reached: reach.ofSample(sample, services, rename),
         plans: calls?.plans,
       },

@@ -10,6 +10,7 @@ import { memberMetrics } from './member-charts.ts';
 import { figuresOf, readMemberSeries } from './member-metrics.ts';
 import { MetricsRecorder } from './record.ts';
 import { NODE_JOB } from './run-metrics.ts';
+import { resourcesOf } from '../resources/member-resources.ts';
 import { runtimeFigures } from './runtime-figures.ts';
 
 const STARTED = 1_000_000;
@@ -285,10 +286,14 @@ test('a histogram is drawn as its rate and as percentiles of each interval, over
 });
 
 test.each([
-  ['go_gc_duration_seconds', 'go_memstats_heap_alloc_bytes 300'],
-  ['v8js_gc_duration_seconds', 'v8js_memory_heap_used_bytes{space="old"} 200\nv8js_memory_heap_used_bytes{space="new"} 100'],
-  ['jvm_gc_pause_seconds', 'jvm_memory_used_bytes{area="heap"} 300\njvm_memory_used_bytes{area="nonheap"} 77'],
-])('%s and its heap get the common names', async (name, heap) => {
+  ['go_gc_duration_seconds', 'go_memstats_heap_alloc_bytes 300', 'go'],
+  [
+    'v8js_gc_duration_seconds',
+    'v8js_memory_heap_used_bytes{space="old"} 200\nv8js_memory_heap_used_bytes{space="new"} 100',
+    'nodejs',
+  ],
+  ['jvm_gc_pause_seconds', 'jvm_memory_used_bytes{area="heap"} 300\njvm_memory_used_bytes{area="nonheap"} 77', 'java'],
+])('%s and its heap get the common names', async (name, heap, language) => {
   const answers = [0, 0, 1, 2, 2, 2, 2].map((times) => `${name}_sum ${times / 4}\n${name}_count ${times * 5}\n${heap}\n`);
   const [member] = await recorded({ 'api/api': answers }, []);
   expect(member && runtimeFigures(member, [1_000, 2_000, 3_000, 4_000])).toEqual({
@@ -296,6 +301,8 @@ test.each([
     gcMsPerSecond: [125, 250, 125, 0],
     gcPauseMs: [50, 50, 50, null],
   });
+  const [resources] = resourcesOf(new Map(), [member], () => 'api', { startedWallMs: 0, durationMs: 4_000 });
+  expect(resources?.language).toBe(language);
 });
 
 async function runtimeOf(metricsAt: (times: number) => string) {

@@ -3,7 +3,7 @@
 import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
-import type { MemberFigure } from '../../result/parts/members.ts';
+import type { MemberFigure, MemberResources } from '../../result/parts/members.ts';
 
 interface Source {
   readonly name: string;
@@ -141,6 +141,21 @@ export function runtimeFigures(member: MemberSeries, at: readonly number[]): Par
   const shares = collecting.map((value, place) => (value !== null && working[place] ? value / (value + working[place]) : null));
   set('gcCpuShare', collecting.some(Boolean) ? shares : collecting);
   return figures;
+}
+
+/** The names of languages in OpenTelemetry, by the word that the metrics of their runtimes have. */
+const LANGUAGES: Readonly<Record<string, MemberResources['language']>> = {
+  nodejs: 'nodejs',
+  v8js: 'nodejs',
+  go: 'go',
+  jvm: 'java',
+  dotnet: 'dotnet',
+};
+
+/** Returns the language of the runtime that reports the member's heap. */
+export function findHeapLanguage(member: MemberSeries): MemberResources['language'] {
+  const words = seriesOf(member, SUMS.heapBytes).found[0]?.name.split('_') ?? [];
+  return words.map((word) => LANGUAGES[word]).find((language) => language !== undefined);
 }
 
 function seriesOf({ series }: MemberSeries, sources: readonly Source[]): { found: Series[]; toSeconds: number } {

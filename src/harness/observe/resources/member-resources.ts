@@ -4,7 +4,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
 import type { MachineUse, MemberFigure, MemberResources } from '../../result/parts/members.ts';
 import type { MachineReading } from './resource-watch.ts';
-import { runtimeFigures } from '../metrics/runtime-figures.ts';
+import { findHeapLanguage, runtimeFigures } from '../metrics/runtime-figures.ts';
 import type { UsageSeries } from './usage-series.ts';
 
 export interface RunTimes {
@@ -55,14 +55,15 @@ export function resourcesOf(
     for (const [place, interval] of intervals.entries())
       for (const [figure, value] of Object.entries(interval.figures))
         (figures[figure as MemberFigure] ??= at.map(() => null))[place] = value;
-    for (const own of reported.filter((each) => each.member === member))
+    const ownMetrics = reported.filter((each) => each.member === member);
+    for (const own of ownMetrics)
       for (const [figure, values] of Object.entries(runtimeFigures(own, at))) figures[figure as MemberFigure] ??= values;
     if (Object.keys(figures).length === 0) return [];
     const limits = series?.limits;
     const hasLimits = limits !== undefined && Object.keys(limits).length > 0;
-    return [
-      { member, service: serviceOf(member), source: series?.source ?? 'metrics', at, figures, ...(hasLimits && { limits }) },
-    ];
+    const language = ownMetrics.map(findHeapLanguage).find((each) => each !== undefined);
+    const optional = { ...(language !== undefined && { language }), ...(hasLimits && { limits }) };
+    return [{ member, service: serviceOf(member), source: series?.source ?? 'metrics', at, figures, ...optional }];
   });
 }
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 const link = z.discriminatedUnion('to', [
   z.strictObject({ to: z.literal('trace'), traceId: z.string().regex(/^[0-9a-f]{32}$/) }),
-  z.strictObject({ to: z.literal('chart'), chart: z.enum(['cpu', 'memory', 'gc']), member: z.string() }),
+  z.strictObject({ to: z.literal('chart'), chart: z.enum(['cpu', 'memory', 'heap', 'gc']), member: z.string() }),
   z.strictObject({ to: z.literal('profile'), member: z.string() }),
   z.strictObject({
     to: z.literal('log'),

@@ -37,6 +37,7 @@ export const memberResources = z.strictObject({
     .describe("Where CPU and memory come from: /proc, the program ps, the Docker engine, or the member's own metrics"),
   at: z.array(atMs).describe('Ends of the intervals, each about a second long. A long run has longer ones'),
   figures: figures.describe('One value for each of `at`; null while the member was down or silent. Unknown figures are absent'),
+  language: z.enum(['nodejs', 'go', 'java', 'dotnet']).optional().describe('The runtime that has reported `heapBytes`'),
   profiled: z
     .literal(true)
     .optional()

@@ -34,7 +34,8 @@ export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
     ...(await summariseScript(run, result)),
   ]);
   if (notes.size > 0) result = { ...result, notes: [...notes] };
-  return withDiagnosis(result, evidence.spanLog ?? new SpanLog(), options.folder, evidence.calls, evidence.surveyed);
+  const { spanLog = new SpanLog(), calls, surveyed, resources } = evidence;
+  return withDiagnosis(result, spanLog, options.folder, calls, surveyed, resources);
 }
 
 async function judge(run: ComputedRun): Promise<ScenarioResult> {

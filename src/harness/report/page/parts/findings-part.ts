@@ -48,7 +48,12 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
 }
 
 /** The member figure that each chart shows, by the chart name in a finding's link. */
-const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', memory: 'memoryBytes', gc: 'gcMsPerSecond' };
+const FIGURES: Record<'cpu' | 'memory' | 'heap' | 'gc', MemberFigure> = {
+  cpu: 'cpu',
+  memory: 'memoryBytes',
+  heap: 'heapBytes',
+  gc: 'gcMsPerSecond',
+};
 
 /** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
 function targetsOf(link: FindingLink, number: number): string[] {

@@ -67,7 +67,7 @@ function describeLink(link: FindingLink): Phrase {
   return quote(`See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`);
 }
 
-const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;
+const CHARTS = { cpu: 'CPU', memory: 'memory', heap: 'heap', gc: 'garbage collection' } as const;
 
 /** Names the target of a link, such as 'the memory chart of api'. */
 export function linkWords(link: FindingLink): string {
