@@ -9,7 +9,7 @@ test.for<[string, object, object, unknown[]]>([
   ['does not if an outside server was blocked', { ok: 50 }, { outside: {} }, []],
 ])('work that is lost in the survey %s', ([, tries, more, reasons]) => {
   const entry = { effect: effectOf(), expected: 10, done: 8, missing: 2, twice: 0, failed: 2, isActive: false };
-  const ledger = { entries: [entry], waitedMs: 5_000 };
+  const ledger = { entries: [entry], waitedMs: 30_000 };
   const { failures } = judgeSurveyPass({ ...countedScenario({ tries: [tries] }), ledger, ...more });
   expect(failures.map(({ reason }) => reason)).toEqual(reasons);
 });

@@ -30,6 +30,7 @@ test.for([
   ['the worker logged an error, and writes are missing', { missing: 2 }, logsError, [99]],
   ['writes are missing without any error, as after a debounce', { missing: 2 }, {}, []],
   ['the worker still works', { missing: 2, failed: 2, isActive: true }, {}, []],
+  ['a retry may still come', { missing: 2, failed: 2 }, { configuration: { backgroundWork: { drainTimeout: 60_000 } } }, []],
   ['the ratio is a guess', { missing: 2, failed: 2, effect: { isShared: true } }, {}, []],
   ['the ledger is that of the survey', { missing: 2, hasFault: true, pass: 'survey' }, {}, []],
   ['a member may stay down', { missing: 2, hasFault: true }, stopped, []],

@@ -8,6 +8,8 @@ import { isVerified } from '../result/evidence.ts';
 import { isExact, type LedgerEntry } from '../result/parts/ledger.ts';
 import type { Reason, ReasonOf } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
+import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { canBeJudged } from './recovery-evidence.ts';
 
 type WorkReason = ReasonOf<'unfinished-work'>;
@@ -28,11 +30,14 @@ export function isRepeatVerified({ effect }: LedgerEntry, result: Pick<ScenarioR
 export function judgeBackgroundWork(scenario: ScenarioResult): WorkReason[] {
   const { ledger, status, faults } = scenario;
   if (ledger === undefined || ledger.pass === 'survey' || status !== 'complete' || !canBeJudged(scenario, Infinity)) return [];
+  // A failed job may wait for its retry. The run waits for that in full after a fault, and after the errors that it saw in time.
+  const { backgroundWork } = scenario.configuration as Partial<ValidScenario>;
+  const hasWaited = faults.length > 0 || ledger.waitedMs >= (backgroundWork?.drainTimeout ?? DRAIN_TIMEOUT_MS.healthy);
   const exact = ledger.entries.filter(({ effect }) => isExact(effect));
   const report = (kind: WorkReason['kind'], count: (entry: LedgerEntry) => number): WorkReason[] =>
     selectWorst(exact, count).map((entry) => ({ kind, exitCode: EXIT.thresholds, entry: ledger.entries.indexOf(entry) }));
   return [
-    ...report('unfinished-work', (entry) => (isUnfinished(entry, scenario) ? entry.missing : 0)),
+    ...report('unfinished-work', (entry) => (hasWaited && isUnfinished(entry, scenario) ? entry.missing : 0)),
     // Without a fault, further writes may only show that some requests have more work than others.
     ...report('repeated-work', (entry) => (faults.length > 0 && !isRepeatVerified(entry, scenario) ? entry.twice : 0)),
   ];

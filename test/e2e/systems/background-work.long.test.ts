@@ -33,6 +33,28 @@ export default defineScenario({ name: 'shop', description: 'A worker stores two 
 });`,
 };
 
+test.for([
+  ['gives a failed job up', Infinity, '6s', 99],
+  ['retries it after a long silence', 80, '10m', 0],
+] as const)('a worker that logs an error and %s', { tags: 'nightly' }, async ([, pollsBeforeRetry, drainTimeout, code]) => {
+  const worker = `${CALL} await call('GET', '/jobs'); console.log('started');
+for (let jobs = 0, emptyPolls = 0; ; )
+  if (await call('GET', '/jobs')) {
+    emptyPolls = 0;
+    if (++jobs === 30) console.error(new Error('no stock'));
+    else await call('POST', '/receipts');
+  } else if (++emptyPolls === ${pollsBeforeRetry} && jobs >= 30) await call('POST', '/receipts');
+  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);`;
+  const load = "executor: 'constant-arrival-rate', rate: 10, duration: '4s', preAllocatedVUs: 40";
+  const scenario = FILES['shop.ts']
+    .replace(/thresholds: .*/, `passes: 'survey', backgroundWork: { drainTimeout: '${drainTimeout}' },`)
+    .replace(/executor: .* iterations: 20/, load);
+  using project = new Project({ ...FILES, 'worker.mjs': worker, 'shop.ts': scenario });
+  const running = start(['run', 'shop.ts'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(code);
+  expect(running.out().includes('Unfinished work in worker')).toBe(code === 99);
+});
+
 test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {
   using project = new Project(FILES);
   const running = start(['run', 'shop.ts'], { cwd: project.folder });

@@ -22,6 +22,11 @@ export interface LoggedRun extends Course {
   readonly folder: string;
 }
 
+interface LoadTimes {
+  readonly startedWallMs: number;
+  readonly durationMs: number;
+}
+
 const MAX_PATTERNS = 30;
 /** Maximum number of patterns of one member, so that a noisy member leaves room for the others. */
 const MAX_OF_MEMBER = 8;
@@ -34,10 +39,7 @@ export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun):
   const occasions = occasionsOf(run);
   const all: LogPattern[] = [];
   for (const { member, path } of logs) {
-    const tally = new PatternTally(run.startedWallMs, run.durationMs + LAST_LINES_MS);
-    const reader = new EntryReader((entry) => tally.add(entry));
-    await readLines(createReadStream(path), (line) => reader.add(line));
-    reader.end();
+    const tally = await tallyLog(path, run);
     for (const each of tally.all()) {
       const { level, pattern, example, times, countBefore } = each;
       const around = occasionFor(each, occasions, run.durationMs);
@@ -57,6 +59,20 @@ export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun):
     }
   }
   return chosen(all);
+}
+
+/** Whether a log has an error from the time of the load. */
+export async function hasLoggedError(path: string, times: LoadTimes): Promise<boolean> {
+  const tally = await tallyLog(path, times);
+  return [...tally.all()].some(({ level }) => level === 'error');
+}
+
+async function tallyLog(path: string, { startedWallMs, durationMs }: LoadTimes): Promise<PatternTally> {
+  const tally = new PatternTally(startedWallMs, durationMs + LAST_LINES_MS);
+  const reader = new EntryReader((entry) => tally.add(entry));
+  await readLines(createReadStream(path), (line) => reader.add(line));
+  reader.end();
+  return tally;
 }
 
 function chosen(all: LogPattern[]): LogPattern[] {

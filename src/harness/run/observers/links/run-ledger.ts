@@ -10,6 +10,7 @@ import { listLedgerNotes } from '../../../observe/ledger/ledger-findings.ts';
 import { type DrainedLoad, summariseLedger } from '../../../observe/ledger/ledger-result.ts';
 import type { Ledger } from '../../../observe/ledger/ledger.ts';
 import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/recorded-writes.ts';
+import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
 import { type Effect, isExact, type LedgerEntry, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 import { describeOpenEffects, describeOpenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
@@ -104,10 +105,19 @@ export class RunLedger implements Observer {
         ? describeOpenEffects(ledger, { ...plan, effects: learnFromTotals(ledger, state.nowMs) }, state)
         : undefined);
     this.#stage = 'reading-back';
+    const limitMs = scenario.backgroundWork?.drainTimeout ?? Math.max(usualMs, plan.minWaitMs);
+    const deadlineMs = options.clock.wallTime() + limitMs;
     await watch.waitWhile(
-      scenario.backgroundWork?.drainTimeout ?? Math.max(usualMs, plan.minWaitMs),
+      limitMs,
       (state) => describeOpenEffects(ledger, plan, state) ?? (learns ? describeLearned(state) : undefined),
     );
+    // A job that has failed may wait for its retry, as after a fault. So its work counts as lost only after the whole wait.
+    const seen = learns ? mergeEffects(this.#effects, learnFromTotals(ledger, options.clock.wallTime())) : this.#effects;
+    const failing = hasFaults ? [] : await listFailingEffects(seen, ledger, run);
+    if (failing.length > 0)
+      await watch.waitWhile(deadlineMs - options.clock.wallTime(), (state) =>
+        describeOpenEffects(ledger, { ...plan, effects: failing, hasFaults: true }, state),
+      );
     // `resilience` records details, and states its assumptions itself.
     if (scenario.recordDetails !== true)
       this.#assumptions = describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name));
@@ -118,6 +128,7 @@ export class RunLedger implements Observer {
     const load = { startMs: measured.startedWallMs, endMs: measured.startedWallMs + measured.durationMs, closedMs, hasFaults };
     this.#closed = { ledger, load, findRecorded };
     if (learns) this.#effects = mergeEffects(this.#effects, learnFromTotals(ledger, closedMs, findRecorded));
+    this.#effects = mergeEffects(this.#effects, failing);
   }
 
   /** Single requests tell the routes apart where the totals of the load cannot. Their ratios must explain those totals too. */
@@ -187,6 +198,18 @@ export class RunLedger implements Observer {
     const entries = ledger.entries.map((each) => ({ ...each, effect: rename(each.effect) }));
     return { ...ledger, entries, unsteady: ledger.unsteady.map(rename) };
   }
+}
+
+/** Returns the effects that lack writes, and whose writes got errors or whose worker has logged one. */
+async function listFailingEffects(effects: readonly Effect[], ledger: Ledger, run: MeasuredRun): Promise<Effect[]> {
+  const failing: Effect[] = [];
+  for (const { effect, missing, failed } of balanceEffects(effects, ledger)) {
+    if (missing === 0 || !isExact(effect)) continue;
+    const members = run.system.seen?.filter(({ id }) => ledger.roles.serviceOf(id) === effect.from) ?? [];
+    const logged = await Promise.all(members.map(({ logFile }) => hasLoggedError(logFile, run.measured)));
+    if (failed > 0 || logged.includes(true)) failing.push(effect);
+  }
+  return failing;
 }
 
 /** A write whose count was off even without a fault, as after a debounce, cannot show what a fault has lost or repeated. */
