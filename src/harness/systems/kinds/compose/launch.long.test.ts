@@ -278,34 +278,11 @@ describe.skipIf(problem !== undefined)('with any version', () => {
   );
 
   test(
-    'if the scenario only lists ports, the other services do not fail the launch',
+    'if the scenario only lists ports, another service that dies fails the launch too',
     { tags: 'nightly', timeout: TIMEOUT_MS },
     async () => {
-      writeServices({
-        api: { run: serving(80) },
-        dead: { run: 'exit 3', expose: [81] },
-        deaf: { run: 'sleep 999', expose: [82] },
-        ill: { run: 'sleep 999', healthcheck: { test: 'echo no licence; exit 1', interval: '200ms', retries: 1 } },
-        looping: { run: 'sleep 1; exit 4', restart: 'always' },
-      });
-      // Shortens the wait for a service that is not named, which ends just before its minute.
-      const schedule: Clock['schedule'] = (ms, action) => systemClock.schedule(ms > 55_000 && ms < 60_000 ? 20_000 : ms, action);
-      const clock = Object.assign(Object.create(systemClock) as Clock, { schedule });
-      const { system, ask, notes, eventsOf } = await launch(compose('compose.yaml', { api: 80 }), { clock });
-      expect(await ask('api')).toBe('at 80');
-      await expect.poll(() => eventsOf('looping').filter((type) => type === 'exited').length, PATIENT).toBeGreaterThan(1);
-      expect(notes.toSorted()).toEqual([
-        expect.stringMatching(/^dead has ended with exit code 3/),
-        expect.stringMatching(/^deaf was not ready/),
-        expect.stringMatching(/^ill is unhealthy: .*no licence/),
-        expect.stringMatching(/^looping has ended with exit code 4/),
-      ]);
-      expect(new SystemWatch(system.events).surprises).toEqual([]);
-      expect(system.notes).toEqual(notes);
-      await expect(system.processes.crash('dead')).rejects.toThrow('dead had already ended by itself');
-      await expect(system.processes.shutDown('ill')).rejects.toThrow('ill was not ready at the launch');
-      // Only its first end could be the work of a fault.
-      expect(system.events.filter((event) => event.member === 'looping' && 'mayBeDone' in event)).toHaveLength(1);
+      writeServices({ api: { run: serving(80) }, dead: { run: 'exit 3', expose: [81] } });
+      await expect(launch(compose('compose.yaml', { api: 80 }))).rejects.toThrow(/dead ended .*exit code 3/);
     },
   );
 

@@ -1,19 +1,16 @@
 // The life cycle of a member of a compose file, as pure transitions.
 
-/** Outcome of a member's first start. 'given-up': the member did not become ready, and the launch continued without it. */
-type LaunchOutcome = 'ready' | 'given-up';
-
 type Phase =
   /** The launch still waits for the member. */
   | { readonly phase: 'launching' }
   /** The member exited before it was ever ready, as a job does. The exit does not fail the run. */
   | { readonly phase: 'finished-at-launch' }
   /** The container runs, and the wait for readiness is over. */
-  | { readonly phase: 'serving'; readonly launch: LaunchOutcome }
+  | { readonly phase: 'serving' }
   /** The member is down after the launch, or is starting again. */
-  | { readonly phase: 'recovering'; readonly launch: LaunchOutcome }
+  | { readonly phase: 'recovering' }
   /** The member exited after the launch without failing the run, and has not been started since. */
-  | { readonly phase: 'finished'; readonly launch: LaunchOutcome };
+  | { readonly phase: 'finished' };
 
 export type MemberState = Phase & {
   /** Number of times that the member ended by itself without failing the run. */
@@ -22,9 +19,9 @@ export type MemberState = Phase & {
 
 export const INITIAL_STATE: MemberState = { phase: 'launching', excusedExits: 0 };
 
-/** Returns the outcome of the member's first start. Undefined until it has become ready, or the launch has given up on it. */
-export function launchOutcome(state: MemberState): LaunchOutcome | undefined {
-  return 'launch' in state ? state.launch : undefined;
+/** Whether the member has been ready at least once. */
+export function isLaunched({ phase }: MemberState): boolean {
+  return phase !== 'launching' && phase !== 'finished-at-launch';
 }
 
 export function isFinished({ phase }: MemberState): boolean {
@@ -33,19 +30,15 @@ export function isFinished({ phase }: MemberState): boolean {
 
 /** Returns the state of a member that is down or starting. */
 export function becomeUnready(state: MemberState): MemberState {
-  return 'launch' in state ? { ...state, phase: 'recovering' } : { ...state, phase: 'launching' };
+  return { ...state, phase: isLaunched(state) ? 'recovering' : 'launching' };
 }
 
-/**
- * Returns the state of a member whose wait for readiness is over.
- * @param outcome the outcome of this start. Only the outcome of the member's first start is kept.
- */
-export function becomeServing(state: MemberState, outcome: LaunchOutcome): MemberState {
-  return { ...state, phase: 'serving', launch: launchOutcome(state) ?? outcome };
+/** Returns the state of a member that has become ready. */
+export function becomeServing(state: MemberState): MemberState {
+  return { ...state, phase: 'serving' };
 }
 
 /** Returns the state after an exit that does not fail the run. */
 export function becomeFinished(state: MemberState): MemberState {
-  const excusedExits = state.excusedExits + 1;
-  return 'launch' in state ? { ...state, phase: 'finished', excusedExits } : { phase: 'finished-at-launch', excusedExits };
+  return { phase: isLaunched(state) ? 'finished' : 'finished-at-launch', excusedExits: state.excusedExits + 1 };
 }

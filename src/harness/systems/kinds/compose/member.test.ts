@@ -72,12 +72,9 @@ test('a service that fails before it is ready fails the start', async () => {
   await expect(started).rejects.toThrow('db ended before it was ready (exit code 1)');
 });
 
-test('the launch goes on without a bystander that is not ready, and no fault may act on it', async () => {
-  // The launch gives up a second before `readyWithin`.
-  const { member, notes } = fakeMember({ isReady: false, isBystander: true, readyWithin: 1_000 });
-  await member.start();
-  expect(notes).toEqual([expect.stringMatching(/^db was not ready after .* so the run goes on$/)]);
-  expect(() => member.assertWasSound()).toThrow('db was not ready at the launch');
+test('a service that the scenario does not list fails the start if it is not ready', async () => {
+  const { member } = fakeMember({ isReady: false, isBystander: true, readyWithin: 1 });
+  await expect(member.start()).rejects.toThrow('db was not ready');
 });
 
 test('a member that a fault has killed stays down in spite of its restart policy, and starts again', async () => {
@@ -90,18 +87,16 @@ test('a member that a fault has killed stays down in spite of its restart policy
   expect(events.map(({ type }) => type)).toEqual(['started', 'exited', 'started']);
 });
 
-test('a bystander that the engine restarts is followed, and only its first exit is reported', async () => {
-  const { member, events, notes, exit } = fakeMember({ isBystander: true, restart: 'always' });
+test.for([true, false])('each exit of a service is unexpected, whether it is listed or not (%s)', async (isBystander) => {
+  const { member, events, notes, exit } = fakeMember({ isBystander, restart: 'always' });
   await member.start();
   for (const length of [3, 5]) {
     exit(1);
     await vi.waitFor(() => expect(events).toHaveLength(length));
   }
-  expect(events.map((event) => ('mayBeDone' in event ? 'first exit' : event.type)).join(', ')).toBe(
-    'started, first exit, started, exited, started',
-  );
-  expect(notes).toHaveLength(1);
-  member.assertWasSound();
+  const died = { type: 'exited', expected: false };
+  expect(events).toMatchObject([{ type: 'started' }, died, { type: 'started' }, died, { type: 'started' }]);
+  expect(notes).toEqual([]);
 });
 
 test.for([

@@ -1,9 +1,7 @@
 // One member (container) of a compose file's service. After a crash, the same container is started again.
 
 import { sleep } from '../../../../runtime/clock.ts';
-import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
-import { abortable, withTimeout } from '../../../../runtime/wait.ts';
 import { checkContainerPort } from '../../docker/container-port.ts';
 import { listeningPortsOf, localProcessOf } from '../../docker/listening-ports.ts';
 import type { ProcessEnd, ProcessHandle } from '../../members/process-handle.ts';
@@ -23,7 +21,7 @@ import {
   becomeUnready,
   INITIAL_STATE,
   isFinished,
-  launchOutcome,
+  isLaunched,
   type MemberState,
 } from './member-state.ts';
 import type { ServiceOutline } from './outline.ts';
@@ -51,9 +49,6 @@ type ExitEvent = SystemEvent & { readonly type: 'exited' };
 
 /** Extra pause between two health polls, because each poll is a request to the Docker engine. */
 const ENGINE_PAUSE_MS = 100;
-/** The wait for a bystander (a service that the scenario does not list) ends this long before its start would time out. */
-const GIVE_UP_EARLIER_MS = 1_000;
-const NOT_NAMED = 'The scenario does not list it';
 
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
   readonly #options: ComposeMemberOptions;
@@ -134,8 +129,6 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Throws LaunchError if the member was already broken, so that the fault that is about to begin is not blamed. */
   assertWasSound(): void {
-    if (launchOutcome(this.#state) === 'given-up')
-      throw new LaunchError(`${this.id} was not ready at the launch, so no fault can act on it. See why in ${this.logFile}`);
     if (isFinished(this.#state) && !this.isRunning)
       throw new LaunchError(`${this.id} had already ended by itself, so no fault can act on it. See why in ${this.logFile}`);
   }
@@ -191,13 +184,11 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   protected override async serves(signal: AbortSignal): Promise<void> {
     const unhealthy = new Promise<never>((_, reject) => (this.#onUnhealthy = reject));
-    const ready = Promise.race([super.serves(signal), unhealthy]);
-    const isReady = await (this.#isBystander && !this.#isLaunched ? this.#withoutFailing(ready, signal) : ready.then(() => true));
+    await Promise.race([super.serves(signal), unhealthy]);
     if (signal.aborted) return;
-    // Once the member is ready, treat an exit as the member's end. If the member never became ready, further exits still count as
-    // part of its start.
-    if (isReady) this.#handle?.settle();
-    this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
+    // Once the member is ready, treat an exit as the member's end.
+    this.#handle?.settle();
+    this.#state = becomeServing(this.#state);
   }
 
   protected async findCheckedPort(): Promise<CheckedPort | undefined> {
@@ -208,26 +199,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   }
 
   get #isLaunched(): boolean {
-    return launchOutcome(this.#state) !== undefined;
-  }
-
-  get #isBystander(): boolean {
-    return this.#options.outline.isBystander && !this.#options.isFront;
-  }
-
-  /** Resolves with whether the member became ready in time. If not, tells the user and does not reject. */
-  async #withoutFailing(ready: Promise<void>, signal: AbortSignal): Promise<boolean> {
-    const { service, onNote } = this.#options;
-    try {
-      await withTimeout(this.clock, service.readyWithin - GIVE_UP_EARLIER_MS, abortable(ready, signal), () => {
-        throw new LaunchError(`${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`);
-      });
-      return true;
-    } catch (error) {
-      if (signal.aborted) return false;
-      onNote(`${errorMessage(error)}. ${NOT_NAMED}, so the run goes on`);
-      return false;
-    }
+    return isLaunched(this.#state);
   }
 
   protected advice(_outputTail: string, end: ProcessEnd | undefined): string {
@@ -259,9 +231,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       const { status, last } = await this.#health.read();
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.
       if (status === 'unhealthy' && !this.#isLaunched)
-        this.#onUnhealthy(
-          new LaunchError(`${this.id} is unhealthy: ${last}${this.#isBystander ? '' : `. Its output is in ${this.logFile}`}`),
-        );
+        this.#onUnhealthy(new LaunchError(`${this.id} is unhealthy: ${last}. Its output is in ${this.logFile}`));
       if (status === 'unhealthy' && last !== this.#lastCheck) this.log(`[windtunnel: ${(this.#lastCheck = last)}]`);
       if (status !== 'healthy') {
         await sleep(this.clock, ENGINE_PAUSE_MS);
@@ -312,7 +282,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   }
 
   /** Returns the reason why an unexpected exit does not fail the run, if there is one. */
-  #excuseFor({ how, failedStart }: ExitEvent): string | undefined {
+  #excuseFor({ how }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
     // A service may be a one-off job, such as one that fills a database, although the compose file does not mark it as a job.
     // A published port says that it is a server only if it has listened there. Test runners publish the port of their report.
@@ -321,9 +291,6 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
     if (looksLikeJob && staysDown && how === 'exit code 0')
       return 'It is treated as a one-off job, such as a migration. If the load must wait for it, give it `job: true` in a scenario';
-    const failsToReturn = failedStart !== undefined && this.#isLaunched && this.#comeback === undefined;
-    return this.#isBystander && !failsToReturn
-      ? `${NOT_NAMED}, so that fails the run only if it happened after a fault had begun`
-      : undefined;
+    return undefined;
   }
 }

@@ -17,8 +17,8 @@ export interface ServiceOutline {
   /** Whether the service runs once and exits. Faults cannot target a job. */
   readonly isJob: boolean;
   /**
-   * Whether this service runs without being under test. That is so if the scenario lists services only by port, and leaves this
-   * service out.
+   * Whether a fault acts on this service only if it names it. That is so if the scenario lists services only by port, and leaves
+   * this service out.
    */
   readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
