@@ -26,15 +26,8 @@ export function dataProblems({ loads, module, basedOn }: ScenarioData): string[]
 }
 
 /** Reads the files before anything starts. @throws ScenarioError */
-export async function checkLoadFiles(
-  name: string,
-  load: ValidLoad,
-  module: string | undefined,
-  warn?: (warning: string) => void,
-): Promise<void> {
+export async function checkLoadFiles(name: string, load: ValidLoad, module: string | undefined): Promise<void> {
   const { tables } = readLoadFiles(name, load.inputs ?? {}, folderOf(module));
-  for (const table of tables)
-    if (table.warning !== undefined) warn?.(`loads.${name}.data.${table.name}: ${table.file}: ${table.warning}`);
   const executor = executorOf(load);
   const problems = rowProblems(name, tables, executor.demand(load).users, executor.iterations?.(load));
   if (problems.length > 0) throw new ScenarioError(problems);

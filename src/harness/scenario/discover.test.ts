@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { acceptScenario, listScenarios, loadScenarios } from './discover.ts';
 import { ScenarioError } from '../options/options.ts';
 
@@ -65,17 +65,14 @@ describe('scenarios', () => {
     );
   });
 
-  test('name a row of units in their data, unless they say what it is', async () => {
-    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
-    for (const options of [{}, { unitsRow: true }, { unitsRow: false }]) {
+  test('are refused for a row of units in their data, unless they say what it is', async () => {
+    const accept = (options: object) => {
       const data = { item: { file: 'items.csv', ...options } };
       const load = { executor: 'per-vu-iterations', vus: 1, iterations: 1, data, workload: { kind: 'function', run() {} } };
-      await acceptScenario({ name: 'shop', description: 'For a test.', loads: { a: load } }, 'shop', join(folder, 'shop.ts'));
-    }
-    expect(write).toHaveBeenCalledExactlyOnceWith(
-      expect.stringContaining('shop: loads.a.data.item: items.csv: line 2 looks like a row of units'),
-    );
+      return acceptScenario({ name: 'shop', description: 'For a test.', loads: { a: load } }, 'shop', join(folder, 'shop.ts'));
+    };
+    await expect(accept({})).rejects.toThrow(/loads\.a\.data\.item.*line 2 looks like a row of units/);
+    for (const unitsRow of [true, false]) await expect(accept({ unitsRow })).resolves.toBeDefined();
   });
 
   test('a folder that is not there is named', async () => {

@@ -102,12 +102,12 @@ export async function acceptScenario(
     const warning = percentileWarning(expression);
     if (warning !== undefined) process.stderr.write(`windtunnel: ${origin}: thresholds['${metric}']: ${warning}\n`);
   }
-  await checkFiles(scenario, origin, (warning) => process.stderr.write(`windtunnel: ${origin}: ${warning}\n`));
+  await checkFiles(scenario, origin);
   return scenario;
 }
 
 /** Checks workloads against the files that they name. Throws ScenarioError. */
-export async function checkFiles(scenario: ValidScenario, origin: string, warn?: (warning: string) => void): Promise<void> {
+export async function checkFiles(scenario: ValidScenario, origin: string): Promise<void> {
   const problems: string[] = [];
   const collect = (error: unknown) => {
     if (!(error instanceof ScenarioError)) throw error;
@@ -115,7 +115,7 @@ export async function checkFiles(scenario: ValidScenario, origin: string, warn?:
   };
   for (const [name, load] of Object.entries(scenario.loads)) {
     await workloadKind(load.workload.kind).checkFiles?.(name, load.workload).catch(collect);
-    await checkLoadFiles(name, load, scenario.basedOn ?? scenario.module, warn).catch(collect);
+    await checkLoadFiles(name, load, scenario.basedOn ?? scenario.module).catch(collect);
   }
   if (problems.length > 0) throw new ScenarioError(problems);
 }

@@ -35,8 +35,6 @@ interface CsvIndex {
   /** Offset of each row. */
   readonly starts: Uint32Array;
   readonly csv: CsvLayout;
-  /** Names a row that is used as data, but may not be data. */
-  readonly warning: string | undefined;
 }
 
 /** Checks every row, and returns their offsets. */
@@ -53,7 +51,6 @@ export function indexCsv(bytes: Buffer, options: RowOptions): CsvIndex {
   const hasHeader = options.columns === undefined || options.headerLine !== undefined;
   const header = hasHeader ? lines.next().value : undefined;
   if (options.unitsRow === true) lines.next();
-  const doubt = options.unitsRow === undefined ? describeUnitsRow(sample.slice(hasHeader ? at + 1 : at)) : undefined;
   const names = options.columns ?? header?.cells.map((cell) => cell.trim()) ?? [];
   const numbers = (options.numbers ?? []).flatMap((name) => columnOf(name, names) ?? []);
   const csv = { delimiter, trims, names, numbers, decimal: options.decimal };
@@ -64,16 +61,18 @@ export function indexCsv(bytes: Buffer, options: RowOptions): CsvIndex {
   if (unknown !== undefined) throw new Error(`numbers: ${noColumn(unknown, names)}`);
   if (last !== undefined && isTotal(last))
     throw new Error(`line ${last.line} looks like a row of totals, and not like data: remove it`);
-  if (problem !== undefined)
-    throw doubt === undefined ? problem : new Error(`${doubt}. As data, the file has an error: ${problem.message}`);
-  return { starts, csv, warning: doubt && `${doubt}. It is used as data: if that is right, write unitsRow: false` };
+  if (options.unitsRow === undefined) refuseUnitsRow(sample.slice(hasHeader ? at + 1 : at));
+  if (problem !== undefined) throw problem;
+  return { starts, csv };
 }
 
-/** Returns advice if the first row seems to hold units. The row is never skipped on a guess, because it may be data. */
-function describeUnitsRow([first, ...rest]: readonly Line[]): string | undefined {
+/** Throws if the first row seems to hold units. Only the user knows whether to skip it, because it may be data. */
+function refuseUnitsRow([first, ...rest]: readonly Line[]): void {
   const below = rest.map(({ cells }) => cells);
-  if (first === undefined || !looksLikeUnits(first.cells, below)) return undefined;
-  return `line ${first.line} looks like a row of units: skip it with the option unitsRow: true`;
+  if (first !== undefined && looksLikeUnits(first.cells, below))
+    throw new Error(
+      `line ${first.line} looks like a row of units: skip it with the option unitsRow: true, or write unitsRow: false if it is data`,
+    );
 }
 
 interface Scan {

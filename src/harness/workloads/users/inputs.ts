@@ -28,7 +28,7 @@ export interface DataFile {
   /** Line of the CSV's header, from 1. Default: the first line that is not a title or a comment. */
   readonly headerLine?: number;
   /**
-   * Whether the row below the CSV's header has units, such as kg, and is skipped. Default: the row is data, with a warning if it
+   * Whether the row below the CSV's header has units, such as kg, and is skipped. Default: the file is refused if that row
    * looks like units.
    */
   readonly unitsRow?: boolean;

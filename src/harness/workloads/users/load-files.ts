@@ -37,8 +37,6 @@ export interface Table extends Pick<ValidDataFile, 'file' | 'order' | 'per'> {
   readonly name: string;
   /** The rows of the file. There is at least one. */
   readonly rows: Rows;
-  /** Names a row that is used as data, but may not be data. */
-  readonly warning?: string | undefined;
 }
 
 export interface LoadFiles {
@@ -76,7 +74,7 @@ export function readLoadFiles(load: string, { data = {}, files = {} }: ValidLoad
   const tables = Object.entries(data).map(([name, { order, per, ...options }]): Table => {
     const { file } = options;
     const content = read(`data.${name}`, file, (path, found) => readDataFile(path, found, options));
-    return { name, file, order, per, rows: openRows(content, file), warning: 'list' in content ? undefined : content.warning };
+    return { name, file, order, per, rows: openRows(content, file) };
   });
   const uploads = Object.entries(files).map(([name, file]) => {
     const type = TYPES[extname(file).toLowerCase()] ?? '';

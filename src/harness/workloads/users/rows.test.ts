@@ -43,21 +43,14 @@ describe('CSV', () => {
     expect(rows(content, options)).toEqual(ROWS);
   });
 
-  const warningOf = (content: string, options: Partial<RowOptions> = {}) => {
-    const read = readContent(Buffer.from(content), { file: 'users.csv', ...options });
-    return 'list' in read ? undefined : read.warning;
-  };
-
   test.each([
     ['item,weight\n,kg\nbox,1.5\n', 2],
     ['Stock\n\nitem;weight;price\n-;[kg];€\nbox;1,5;12 €\nbag;;3 €\n', 4],
     ['time,id,heat\nUTC,-,°C\n2026-01-02T03:04:05Z,1,-3e2\n', 2],
     ['speed\nm/s2\n1\n2\n', 2],
-  ])('names a row of units, and keeps it unless it is told to skip it: %j', (content, line) => {
-    expect(warningOf(content)).toContain(`line ${line} looks like a row of units: skip it with the option unitsRow: true`);
-    expect(rows(content).slice(1)).toEqual(rows(content, { unitsRow: true }));
-    expect(rows(content, { unitsRow: false })).toEqual(rows(content));
-    expect([warningOf(content, { unitsRow: true }), warningOf(content, { unitsRow: false })]).toEqual([undefined, undefined]);
+  ])('refuses a row of units, unless it is told what the row is: %j', (content, line) => {
+    expect(() => rows(content)).toThrow(`line ${line} looks like a row of units: skip it with the option unitsRow: true`);
+    expect(rows(content, { unitsRow: false }).slice(1)).toEqual(rows(content, { unitsRow: true }));
   });
 
   test.each([
@@ -67,13 +60,12 @@ describe('CSV', () => {
     'item,weight\n,n/a\nbox,1.5\n',
     'item,weight\n,kg\n',
   ])('takes a first row of data for data: %j', (content) => {
-    expect(warningOf(content)).toBeUndefined();
     expect(rows(content)).toHaveLength(content.split('\n').length - 2);
   });
 
   test('names a row of units as the cause of a value that is no number', () => {
     const content = 'item,weight\n,kg\nbox,1.5\n';
-    expect(() => rows(content, { numbers: ['weight'] })).toThrow(/line 2 looks like a row of units.*'kg' is not a number/);
+    expect(() => rows(content, { numbers: ['weight'] })).toThrow('line 2 looks like a row of units');
     expect(rows(content, { numbers: ['weight'], unitsRow: true })).toEqual([{ item: 'box', weight: 1.5 }]);
   });
 

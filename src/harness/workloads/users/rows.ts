@@ -26,8 +26,6 @@ export interface IndexedFile {
   readonly starts: Uint32Array;
   /** The layout of a CSV file. Undefined for JSON Lines. */
   readonly csv?: CsvLayout;
-  /** Names a row that is used as data, but may not be data. */
-  readonly warning?: string | undefined;
 }
 
 export type FileContent = IndexedFile | { readonly list: readonly unknown[] };
