@@ -256,3 +256,18 @@ describe('requests of a client', () => {
     await vi.waitFor(() => expect(server.open()).toBe(0));
   });
 });
+
+test.for(['throws', 'catches'])('a misspelt option of a request fails the operation of a client that %s', async (habit) => {
+  const server = await httpServer((_, response) => response.end('1'));
+  cleanup.push(() => server.close());
+  const client = ({ http }: ClientContext) => ({
+    read: () => http.get('/', { expectStatus: 201 }).catch((error: Error) => (habit === 'throws' ? Promise.reject(error) : null)),
+    write: async () => {},
+  });
+  const call = calling(await clientsOf(registers(client), { httpEndpoints: [server.address] }));
+  expect(await call('read')).toMatchObject({
+    outcome: 'fail',
+    code: 'REQUEST_FAILED',
+    message: expect.stringContaining("a request has no option 'expectStatus'"),
+  });
+});

@@ -198,9 +198,15 @@ class UserClients implements Driver<Call> {
       if (isGivenUp || guard.hasCrashed) live.discard();
       else isCalled = true;
       live.use.mayHaveWritten = false;
+      live.use.mistake = undefined;
       if (!isCalled) return GIVEN_UP;
       calling?.();
-      return call(this.#operations, live.client, operation, this.#nameOf);
+      const answer = await call(this.#operations, live.client, operation, this.#nameOf);
+      // A client that catches all errors would pass off an invalid request as the system's refusal. Its other requests may have
+      // had an effect, so the error must not say that nothing was applied.
+      const mistake = live.use.mistake as Error | undefined;
+      if (mistake !== undefined) throw Object.assign(new TypeError(mistake.message), { code: failureOf(mistake).code });
+      return answer;
     };
     try {
       const limits = { clock: this.#context.clock, timeoutMs, signal, giveUp };

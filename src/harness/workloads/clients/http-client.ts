@@ -207,9 +207,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   }
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
-    // Only flows refuse unknown options, because earlier releases accepted unknown options from the clients of checked workloads,
-    // which must keep working.
-    if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
+    if (options !== NO_OPTIONS) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
       throw unsendable(`the format of a stream must be one of ${FORMATS.join(', ')}, not '${options.format}'`);
     const { expectRedirect = true } = options;
