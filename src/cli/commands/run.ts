@@ -36,7 +36,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
-import { describeServerErrors } from '../../harness/inputs/coverage.ts';
+import { describeBroken } from '../../harness/inputs/openapi/left-out-lines.ts';
 import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
 /** The everyday flags come first in the help text. */
@@ -215,7 +215,7 @@ More examples:
     const usesDefaultPasses = overrides.passes === undefined && overrides.readCalls !== false;
     const keepsSystem = isMeasured && (usesDefaultPasses || (overrides.passes === 'both' && overrides.readCalls !== false));
     await using loaded = await loadInputs(inputs, {
-      leavesOut: isMeasured ? 'failing' : 'none',
+      leavesOut: isMeasured ? 'unusable' : 'none',
       keepsSystem,
       maySplit: true,
       isVerbose: flag(invocation, 'verbose'),
@@ -261,7 +261,7 @@ More examples:
       startedSystem: loaded.startedSystem,
       fit: loaded.fit,
       growth,
-      notes: [describeServerErrors(loaded.flow?.leftOut ?? []).trim()].filter(Boolean),
+      notes: describeBroken(loaded.broken ?? []),
       onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,

@@ -20,7 +20,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
   if (missing !== undefined)
     throw new UsageError(`there is no file ${missing}: give the path of your compose file, starting from the current folder`);
   const options = { isTypeScript: file.endsWith('ts'), say: printNote, maySplit: true };
-  const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'failing' }).catch(async (error: unknown) => {
+  const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'unusable' }).catch(async (error: unknown) => {
     const canSkipTrial = error instanceof ExpectedError && error.exitCode !== EXIT.interrupted;
     if (!canSkipTrial || traffic.kind !== 'openapi' || traffic.isServed) throw error;
     // A scenario is how the user repairs what the flags cannot describe, so it is written all the same.

@@ -40,7 +40,7 @@ export function describeCoverage(
 }
 
 /** The trial has named these long before, but they may be the first thing to fix. */
-export function describeServerErrors(leftOut: OpenApiFlow['leftOut']): string {
+function describeServerErrors(leftOut: OpenApiFlow['leftOut']): string {
   const broken = leftOut.flatMap(({ operation, serverError }) =>
     serverError === undefined ? [] : `${operation} (${serverError})`,
   );

@@ -14,6 +14,7 @@ import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../runtime/clean-up.ts';
+import { describeBroken } from './openapi/left-out-lines.ts';
 import type { OpenApiFlow } from './openapi/openapi-flow.ts';
 import type { LeftOutOperation } from './openapi/operations.ts';
 import { describeCoverage } from './coverage.ts';
@@ -36,6 +37,8 @@ export interface LoadedInputs extends AsyncDisposable {
   readonly scenarios: readonly ValidScenario[];
   /** Present for a load from an OpenAPI document. */
   readonly flow?: OpenApiFlow | undefined;
+  /** The operations that stay in `flow` although the server has failed on them in the trial. */
+  readonly broken?: readonly LeftOutOperation[] | undefined;
   readonly builds?: SharedBuilds | undefined;
   /** Present for a load whose size the survey chooses. */
   readonly fit?: LoadFit | undefined;
@@ -81,6 +84,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
     get flow() {
       return flow;
     },
+    broken: resolved.broken,
     builds,
     fit: traffic.kind === 'url' || traffic.kind === 'har' ? fitToSurvey(inputs.size) : undefined,
     startedSystem: resolved.startedSystem,
@@ -97,11 +101,11 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
 }
 
 /** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
-export function printCoverage({ flow }: LoadedInputs, exitCode: number, results?: readonly ScenarioResult[]): void {
+export function printCoverage({ flow, broken = [] }: LoadedInputs, exitCode: number, results?: readonly ScenarioResult[]): void {
   if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
   const counts = results?.flatMap(({ requests = [], survey, configuration }) => {
     const alone = configuration['passes'] === 'survey' ? (survey?.routes ?? []) : [];
     return [...requests, ...alone.map(({ name, sent, failed }) => ({ name, count: sent, failed }))];
   });
-  printNote(describeCoverage(flow, counts));
+  for (const line of [describeCoverage(flow, counts), ...describeBroken(broken)]) printNote(line);
 }

@@ -13,7 +13,7 @@ export type ResolveOptions = OpenApiTrialOptions;
 export async function resolveInputs(
   given: DescribedInputs,
   options: ResolveOptions,
-): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
+): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem' | 'broken'>>> {
   const { system, traffic } = given;
   if (traffic.kind === 'tests') return { ...given, traffic };
   if (system.kind === 'compose') refuseMissingApp(system);
@@ -32,9 +32,9 @@ export async function resolveInputs(
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };
   const { findWorkingFlow } = await import('./openapi/trial/openapi-trial.ts');
   const keepsSystemIn = inputs.isSurveyed ? options.keepsSystemIn : undefined;
-  const { flow, fastestMs, startedSystem } = await findWorkingFlow(inputs, traffic, { ...options, keepsSystemIn });
+  const { flow, fastestMs, ...tried } = await findWorkingFlow(inputs, traffic, { ...options, keepsSystemIn });
   const timesMs = flow.flows.map((names) => names.map((name) => fastestMs.get(name) ?? 0));
   const { size, note } = fitSize(inputs.size, timesMs, options.minRate);
   if (note !== undefined) options.say(note);
-  return { ...inputs, startedSystem, size, traffic: { ...traffic, flow } };
+  return { ...inputs, ...tried, size, traffic: { ...traffic, flow } };
 }

@@ -1,5 +1,6 @@
 // Says which operations a load leaves out, in one line for each reason.
 
+import { quoteShellWord } from '../../../runtime/shell-word.ts';
 import type { LeftOutOperation } from './operations.ts';
 
 const MAX_NAMED = 3;
@@ -23,4 +24,13 @@ export function describeLeftOut(leftOut: readonly LeftOutOperation[], listsAll =
     ...lines,
     `In all, ${leftOut.length} operations are left out. npx --no-install windtunnel run --verbose gives the reason for each.`,
   ];
+}
+
+/** Names the operations that stay in the load although the server fails on them, with the flags that leave them out. */
+export function describeBroken(broken: readonly LeftOutOperation[]): string[] {
+  if (broken.length === 0) return [];
+  const names = broken.map(({ operation, serverError }) => `${operation} (${serverError})`).join(', ');
+  const flags = broken.map(({ operation }) => `--exclude ${quoteShellWord(operation)}`).join(' ');
+  const [stays, them] = broken.length === 1 ? ['stays', 'it'] : ['stay', 'them'];
+  return [`The server fails on ${names}, which ${stays} in the load. To leave ${them} out, add ${flags}`];
 }

@@ -70,6 +70,8 @@ export interface OpenApiFlow extends FlowCode {
   readonly warnings: readonly string[];
   /** Plans the flow again, without further operations. @throws UsageError if it would test nothing */
   readonly without: (operations: readonly LeftOutOperation[]) => OpenApiFlow;
+  /** Plans the flow again, with the operations that were left out because the server fails on them. */
+  readonly withBroken: () => OpenApiFlow;
   /** Plans the flow again, with other options. Throws like `without`. */
   readonly replan: (options: Partial<OpenApiFlowOptions>) => OpenApiFlow;
 }
@@ -169,6 +171,7 @@ export function createOpenApiFlow(
     leftOut,
     warnings: [...fileWarnings, ...listWarnings(plan)],
     without: (more) => replan({ leaveOut: [...leaveOut, ...more] }),
+    withBroken: () => replan({ leaveOut: leaveOut.filter(({ serverError }) => serverError === undefined) }),
     replan,
   };
 }

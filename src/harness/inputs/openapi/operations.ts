@@ -53,7 +53,7 @@ export interface LeftOutOperation {
   readonly reason: string;
   /** The reason without its details, for a line about several operations. Default: the reason. */
   readonly group?: string | undefined;
-  /** The error code, if the operation was left out for a status from 500 on, or for a timeout. */
+  /** The error code, if the server has failed on the operation, or has not responded in time. */
   readonly serverError?: string | undefined;
 }
 

@@ -1,6 +1,7 @@
 // Repeats a flow until it is clear which of its operations fail without any fault.
 
 import type { PlayedRound, RoundFailure } from '../../../survey/single-user.ts';
+import { isServerFailure } from '../../../result/server-failures.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { safeLine } from '../../../../runtime/plain-text.ts';
@@ -119,7 +120,7 @@ function describeFailing(operation: string, failure: RoundFailure): FailingOpera
     reason: `it fails without any fault (${describe(failure)})`,
     group: `each fails without any fault (${failure.code ?? 'an error'})${advice}`,
     isServerError: isServerError(failure),
-    serverError: failure.code === DEADLINE_EXCEEDED || failure.code?.startsWith('HTTP_5') === true ? failure.code : undefined,
+    serverError: isServerFailure(failure.code) || failure.code === DEADLINE_EXCEEDED ? failure.code : undefined,
     failure,
   };
 }

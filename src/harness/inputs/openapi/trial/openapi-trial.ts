@@ -19,7 +19,8 @@ import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { abortable, poll } from '../../../../runtime/wait.ts';
 import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../openapi-flow.ts';
-import { describeLeftOut } from '../left-out-lines.ts';
+import { describeBroken, describeLeftOut } from '../left-out-lines.ts';
+import type { LeftOutOperation } from '../operations.ts';
 import { type SettledFlow, settleFlow, TrialError } from './settle-flow.ts';
 import { findWayOutside } from './way-outside.ts';
 import { FIRST_TIMEOUT_MS } from '../../load-size.ts';
@@ -32,8 +33,11 @@ import { systemKind } from '../../../systems/registry.ts';
 
 export interface OpenApiTrialOptions {
   readonly isTypeScript: boolean;
-  /** 'refused' keeps operations with server errors in the load. 'none' tries nothing. */
-  readonly leavesOut: 'failing' | 'refused' | 'none';
+  /**
+   * The operations that the load leaves out. 'failing': all that keep failing in the trial. 'unusable': the same, but those on
+   * which the server fails stay, so that they fail the run. 'refused': only those with a status below 500. 'none' tries nothing.
+   */
+  readonly leavesOut: 'failing' | 'unusable' | 'refused' | 'none';
   /** Iterations per second that the command needs. Without --rate, operations that are too slow for that are left out. */
   readonly minRate?: number | undefined;
   /** Whether a large document becomes short flows. Default false, for commands whose every turn or fault needs all operations. */
@@ -50,6 +54,8 @@ export interface OpenApiTrialOptions {
 export interface WorkingFlow extends SettledFlow {
   /** Present with `keepsSystemIn`, if the trial has started a system. */
   readonly startedSystem: HandedSystem | undefined;
+  /** The operations that stay in the flow although the server fails on them. */
+  readonly broken?: readonly LeftOutOperation[];
 }
 
 interface FlowTrialOptions extends OpenApiTrialOptions {
@@ -91,9 +97,12 @@ export async function findWorkingFlow(
 ): Promise<WorkingFlow> {
   const wayOutside = inputs.system.kind === 'compose' ? findWayOutside(inputs.system) : undefined;
   const working = await tryFlow(inputs, api, { ...options, wayOutside });
-  for (const line of describeLeftOut(working.flow.leftOut, options.isVerbose)) options.say(line);
-  for (const warning of working.flow.warnings) options.say(`OpenAPI: ${warning}.`);
-  return working;
+  const failed = working.flow.leftOut.filter(({ serverError }) => serverError !== undefined);
+  const flow = options.leavesOut === 'unusable' && failed.length > 0 ? working.flow.withBroken() : working.flow;
+  const broken = failed.filter(({ operation }) => flow.operations.includes(operation));
+  for (const line of [...describeLeftOut(flow.leftOut, options.isVerbose), ...describeBroken(broken)]) options.say(line);
+  for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
+  return { ...working, flow, broken };
 }
 
 /** Tries the flow again with only its reads, if the system turns out to connect to a server outside the run. */

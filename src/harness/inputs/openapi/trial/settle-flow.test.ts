@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { describeCoverage } from '../../coverage.ts';
+import { describeBroken } from '../left-out-lines.ts';
 import { createOpenApiFlow } from '../openapi-flow.ts';
 import { settleFlow } from './settle-flow.ts';
 
@@ -54,6 +55,23 @@ test.for([
       flow.operations.map((name) => ({ name, count: 1, failed: 0 })),
     ),
   ).toMatch(expected);
+});
+
+test.for([
+  ['HTTP_500', true],
+  ['ECONNRESET', true],
+  ['deadline-exceeded', true],
+  ['HTTP_501', false],
+  ['HTTP_422', false],
+])('an operation that fails with %s returns to the load as broken: %s', async ([code, isBroken]) => {
+  const flow = await settle(() => true, '', code);
+  expect(flow.withBroken().operations.includes('POST /jobs')).toBe(isBroken);
+});
+
+test('the line about broken operations has the flags that leave them out', () => {
+  expect(describeBroken([{ operation: 'GET /jobs/{id}', reason: '', serverError: 'HTTP_500' }])).toEqual([
+    "The server fails on GET /jobs/{id} (HTTP_500), which stays in the load. To leave it out, add --exclude 'GET /jobs/{id}'",
+  ]);
 });
 
 test('the final flows of a large document are tried again, because an operation may have lost what it needs', async () => {
