@@ -109,6 +109,8 @@ function findQuestion(reason: Reason, { name, thresholds, checks, faults, loads 
     case 'too-many-failures':
     case 'no-progress':
       return { ...topics.load(reason.subject.load), figure: `${reason.subject.kind} ${reason.subject.name}` };
+    case 'redirected':
+      return { ...topics.load(reason.load), figure: 'redirects' };
     case 'stopped-working':
     case 'outage':
       return { ...topics.load(reason.load), figure: 'outages' };

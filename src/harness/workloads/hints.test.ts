@@ -26,7 +26,7 @@ async function serve() {
   const server = await httpServer(({ url = '' }, response) => {
     const [, to] = url.split('?to=');
     if (to !== undefined) response.writeHead(302, { location: to });
-    response.end(url.endsWith('bad') ? '{"errors":[{"message":"no"}]}' : '{"data":{"errors":["a field"]}}');
+    response.end(url.endsWith('bad') ? '{"data":{"cart":1},"errors":[{"message":"no"}]}' : '{"data":{"errors":["a field"]}}');
   });
   onTestFinished(() => server.close());
   return { httpEndpoints: [server.address] };
@@ -74,7 +74,7 @@ test('a flow reports where a request ended, unless that is expected or ordinary'
   );
   await as();
   expect(requests.map(({ answer }) => answer.exchange?.redirected)).toEqual(
-    ['/home', '/users/sign_in', undefined, undefined, undefined].map((place) => ({ count: 1, place })),
+    [{ place: '/home' }, { place: '/users/sign_in', isLogin: true }, {}, {}, {}].map((end) => ({ count: 1, ...end })),
   );
 });
 

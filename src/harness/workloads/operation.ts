@@ -28,6 +28,10 @@ export interface Redirected {
   readonly count: number;
   /** Path of the last request, with its origin if that differs. Undefined if the redirects ended at the original path, or as a flow expects. */
   readonly place: string | undefined;
+  /** Whether that place is a login page. */
+  readonly isLogin?: true;
+  /** Whether each redirect was also counted as a request of its own, as in a k6 script. */
+  readonly areCounted?: true;
 }
 
 /** An operation's use of the network, in milliseconds and bytes. Unknown parts are absent. */

@@ -66,8 +66,9 @@ export function requestSource(
     ),
     body,
     ...expectationsOf(visit, values),
-    operation !== undefined && !isStream && (visit.text === '' || findGraphqlError(visit.text) === undefined)
-      ? ['graphql', 'true']
+    // A response may have errors if the recorded one had some.
+    operation !== undefined && !isStream
+      ? ['graphql', String(visit.text === '' || findGraphqlError(visit.text) === undefined)]
       : undefined,
     // Stop after one event, because the recording does not say whether the stream ever ends.
     isStream && request.method === 'GET' ? ['events', '1'] : undefined,

@@ -120,6 +120,7 @@ const redirects = z.strictObject({
       z.strictObject({
         place: z.string().describe("A path without its query, with the origin if that is another; '(other)' beyond the limit"),
         count,
+        isLogin: z.literal(true).optional().describe('The place is a login page, which the requests did not ask for'),
       }),
     )
     .describe('Where requests ended, if not where they were sent; most frequent first'),

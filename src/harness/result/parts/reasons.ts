@@ -91,7 +91,7 @@ export const reason = z.discriminatedUnion('kind', [
     .describe('A warning. The median response times before the faults and in the phase `after`'),
   z
     .strictObject({ kind: z.literal('redirected'), exitCode, load: z.string(), place: z.string(), count, requests: count })
-    .describe('A warning. `count` of the `requests` of a flow were redirected to `place`'),
+    .describe('`count` of the `requests` of a load were redirected to `place`. A warning, unless that is a login page'),
   z.strictObject({ kind: z.literal('script-stopped'), exitCode, stop: indexInto('script.stops') }),
   z
     .strictObject({ kind: z.literal('empty-threshold'), exitCode, threshold: indexInto('thresholds') })

@@ -4,6 +4,8 @@ import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { unanswered } from '../http/answer.ts';
 import type { HttpConnections } from '../http/connections.ts';
 import { decodeBodyText } from '../http/decoding.ts';
+import type { BodyProblem } from '../http/exchange.ts';
+import { hasPasswordField, isLoginRedirect } from '../http/login-page.ts';
 import type { Outgoing } from '../http/outgoing.ts';
 import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';
 import { MAX_REDIRECTS } from '../http/redirect-rules.ts';
@@ -13,10 +15,11 @@ import { nameIn } from '../tags.ts';
 import type { ClientUse } from './client-use.ts';
 import { EventStream } from './event-stream.ts';
 import { UNEXPECTED_REDIRECT, findRedirectProblem, isOrdinaryRedirect } from './expected-redirect.ts';
-import { GRAPHQL_ERROR, GRAPHQL_HINT, findGraphqlError, hasUnjudgedErrors } from './graphql.ts';
+import { GRAPHQL_ERROR, GRAPHQL_HINT, findGraphqlError, hasGraphqlErrors, mentionsErrors } from './graphql.ts';
 import { Hop, type HopOptions } from './hop.ts';
-import type { RequestOptions, StreamOptions } from './inputs.ts';
+import type { StreamOptions } from './inputs.ts';
 import { UNEXPECTED_MEDIA_TYPE, findMediaTypeProblem } from './media-type.ts';
+import { findReportedFailure } from './reported-failure.ts';
 import type { SharedHttp } from './shared-http.ts';
 import { StreamTimes } from './stream-times.ts';
 import type { Route } from '../../result/parts/routes.ts';
@@ -39,6 +42,7 @@ export class ClientRequest implements HopOptions {
   #startMs = Number.NaN;
   #chain: RedirectChain | undefined = undefined;
   #missingValue: string | undefined = undefined;
+  #endsAtLogin = false;
 
   constructor(shared: SharedHttp, use: ClientUse, first: RequestTarget, options: StreamOptions, isStream: boolean) {
     const { clients, measures } = shared.context;
@@ -98,14 +102,22 @@ export class ClientRequest implements HopOptions {
   record(hop: Hop, judged: Answer): Answer {
     const { name } = this;
     const use = this.#use;
-    const answer =
-      this.#chain && use.isFlow ? withRedirects(judged, this.#chain, this.#first, this.options, hop.outgoing) : judged;
-    if (name !== undefined) this.#addHints(name, hop);
+    const answer = this.#chain && use.isFlow ? this.#withRedirects(judged, this.#chain, hop.outgoing) : judged;
+    if (name !== undefined) this.#addHints(name, hop, answer);
     use.hasRetryableRequest ||= isRetryable(answer);
     if (name !== undefined && use.load !== undefined)
       this.#measures?.request(use.load, name, this.#startMs, hop.endMs, answer, undefined, this.#route, use.iteration);
     if (answer.outcome === 'ok' || this.#missingValue === undefined || use.hints !== undefined) return answer;
     return { ...answer, message: `${answer.message ?? answer.code}; ${this.#missingValue}` };
+  }
+
+  /** Adds the redirects to a request's measurements. Their end is named only if it may surprise the user. */
+  #withRedirects(answer: Answer, chain: RedirectChain, last: Outgoing): Answer {
+    const { method, url } = this.#first;
+    const isOrdinary = !this.#endsAtLogin && isOrdinaryRedirect(method, url, chain.target.url);
+    const isNamed = answer.outcome === 'ok' && this.options.expectRedirect === undefined && !isOrdinary;
+    const redirected = isNamed ? chain.describe(last, this.#endsAtLogin) : { count: chain.count, place: undefined };
+    return { ...answer, exchange: { ...answer.exchange, redirected } };
   }
 
   #follow({ location, status, outgoing }: Hop, answer: Answer): Answer | undefined {
@@ -122,48 +134,51 @@ export class ClientRequest implements HopOptions {
     }
   }
 
-  #addHints(name: string, { body }: Hop): void {
+  #addHints(name: string, { body, outgoing }: Hop, { outcome }: Answer): void {
     const { hints } = this.#use;
     if (hints === undefined) return;
-    const { graphql, json } = this.options;
+    const { graphql, allowErrors } = this.options;
     hints.addMissingValue(name, this.#missingValue);
     if (this.stream?.hint !== undefined) hints.add(name, this.stream.hint);
-    if (graphql === undefined && hasUnjudgedErrors(this.#first.url, json, body)) hints.add(name, GRAPHQL_HINT);
+    const mayHaveErrors = outcome === 'ok' && (graphql ?? allowErrors) === undefined && mentionsErrors(body);
+    if (mayHaveErrors && outgoing.isGraphql && hasGraphqlErrors(body.toString())) hints.add(name, GRAPHQL_HINT);
   }
 
-  /** Applies the options `expectRedirect`, `expectType` and `graphql` to a response with an expected status. */
+  /** Judges a response with an expected status by its redirects and its body. */
   #judge(answer: Answer, hop: Hop): Answer {
-    const { expectRedirect, expectType, graphql } = this.options;
-    if (expectRedirect === undefined && expectType === undefined && graphql !== true) return answer;
-    const [firstUrl, chain] = [this.#first.url, this.#chain];
-    const fail = (code: string, message: string): Answer => {
-      const failure = { ...answer, ...unanswered(hop.outgoing, code, true, message) } as Exclude<Answer, { outcome: 'ok' }>;
-      return chain?.mayHaveWritten === true ? { ...failure, outcome: 'info' } : failure;
-    };
-    if (expectRedirect !== undefined) {
-      const last = chain?.target.url;
-      const ownOrigin = last !== undefined && this.#shared.sites.isSameSite(firstUrl, last) ? last.origin : firstUrl.origin;
-      const problem = findRedirectProblem(expectRedirect, last, ownOrigin);
-      if (problem !== undefined) return fail(UNEXPECTED_REDIRECT, problem);
-    }
-    const mismatch = expectType === undefined ? undefined : findMediaTypeProblem(expectType, hop);
-    if (mismatch !== undefined) return fail(UNEXPECTED_MEDIA_TYPE, mismatch);
-    const error = graphql === true ? findGraphqlError(decodeBodyText(hop.body, hop.headers)) : undefined;
-    return error === undefined ? answer : fail(GRAPHQL_ERROR, error);
+    const problem = this.#judgeRedirects(hop) ?? this.#judgeBody(hop);
+    if (problem === undefined) return answer;
+    const { code, message } = problem;
+    const failure = { ...answer, ...unanswered(hop.outgoing, code, true, message) } as Exclude<Answer, { outcome: 'ok' }>;
+    return this.#chain?.mayHaveWritten === true ? { ...failure, outcome: 'info' } : failure;
   }
-}
 
-/** Adds the redirects to a request's measurements. Their end is named only if it may surprise the user. */
-function withRedirects(
-  answer: Answer,
-  chain: RedirectChain,
-  first: RequestTarget,
-  options: RequestOptions,
-  last: Outgoing,
-): Answer {
-  const isExpected = options.expectRedirect !== undefined || isOrdinaryRedirect(first.method, first.url, chain.target.url);
-  const redirected = isExpected || answer.outcome !== 'ok' ? { count: chain.count, place: undefined } : chain.describe(last);
-  return { ...answer, exchange: { ...answer.exchange, redirected } };
+  #judgeRedirects(hop: Hop): BodyProblem | undefined {
+    const { expectRedirect } = this.options;
+    const first = this.#first.url;
+    const last = this.#chain?.target.url;
+    if (expectRedirect === undefined) {
+      this.#endsAtLogin = last !== undefined && isLoginRedirect(this.#first.method, first, last, hasPasswordField(hop.body));
+      return this.#use.login.judge(this.#first.method, first, this.#endsAtLogin);
+    }
+    this.#use.login.judge(this.#first.method, first, false);
+    const ownOrigin = last !== undefined && this.#shared.sites.isSameSite(first, last) ? last.origin : first.origin;
+    const message = findRedirectProblem(expectRedirect, last, ownOrigin);
+    return message === undefined ? undefined : { code: UNEXPECTED_REDIRECT, message };
+  }
+
+  #judgeBody(hop: Hop): BodyProblem | undefined {
+    const { expectType, graphql, allowErrors } = this.options;
+    const mismatch = expectType === undefined ? undefined : findMediaTypeProblem(expectType, hop);
+    if (mismatch !== undefined) return { code: UNEXPECTED_MEDIA_TYPE, message: mismatch };
+    if (graphql === true) {
+      const message = findGraphqlError(decodeBodyText(hop.body, hop.headers));
+      return message === undefined ? undefined : { code: GRAPHQL_ERROR, message };
+    }
+    // Hooks and the clients of checked workloads read an error themselves, for example as the refusal of a write.
+    const isJudged = this.#use.isFlow && this.#use.load !== undefined && graphql !== false && allowErrors !== true;
+    return isJudged && hop.status < 300 ? findReportedFailure(hop.outgoing, hop.headers, hop.body) : undefined;
+  }
 }
 
 /**

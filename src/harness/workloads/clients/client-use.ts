@@ -6,6 +6,7 @@ import { isDefinite } from '../function-errors.ts';
 import type { Hints } from '../hints.ts';
 import { handOver } from '../stray-errors.ts';
 import type { GrpcClient, FlowHttp } from './inputs.ts';
+import { LoginWatch } from './login-watch.ts';
 
 export interface UserClients {
   readonly http: FlowHttp;
@@ -88,6 +89,7 @@ export class ClientUse implements ClientDefaults {
   readonly isFlow: boolean;
   readonly hints: Hints | undefined;
   readonly underWay = new Requests();
+  readonly login = new LoginWatch();
   /** The user's own HTTP connections. Undefined if the user shares those of the generator. */
   connections: { close(): void } | undefined = undefined;
   readonly sockets = new Set<OpenSocket>();

@@ -8,8 +8,8 @@ import { AnswerRoom, AnswerTooLarge } from '../http/answer-limits.ts';
 import { INVALID_RESPONSE } from '../http/answer.ts';
 import type { Headers } from '../http/read-exchange.ts';
 import type { StreamEvent, StreamOptions } from './inputs.ts';
-import { isErrorEvent, isHtmlPage } from './stream-errors.ts';
-import { isCounted, type StreamTimes, TRUNCATED_STREAM } from './stream-times.ts';
+import { isEndEvent, isErrorEvent, isHtmlPage } from './stream-errors.ts';
+import { isCounted, STREAM_ERROR, type StreamTimes, TRUNCATED_STREAM } from './stream-times.ts';
 
 /** Data of the event that ends a stream of OpenAI's API, and of APIs that copy it. It carries no content. */
 const DONE = '[DONE]';
@@ -20,8 +20,6 @@ const TAIL_LENGTH = '\nevent'.length;
 
 /** Error code of a stream that ended without any event. */
 const EMPTY_STREAM = 'EMPTY_STREAM';
-/** Error code of a stream that had an error event, and no event that counts. */
-const STREAM_ERROR = 'STREAM_ERROR';
 /** Error code of an HTML page in place of a stream. */
 const NOT_A_STREAM = 'NOT_A_STREAM';
 const HTML_PAGE = "the response is an HTML page, such as a login, and not a stream of events; format: 'pieces' accepts that";
@@ -130,30 +128,26 @@ export class EventStream {
     const isGood = (isWhole || this.isStopped) && this.thrown === undefined && this.problem === undefined;
     if (!isGood) return false;
     this.#times.succeeded();
-    this.hint = this.#findHint();
+    if (this.#isPage === true) this.hint = HTML_PAGE;
     return true;
-  }
-
-  #findHint(): string | undefined {
-    const { events = 0, allowEmpty = false } = this.#options;
-    if (this.#isPage === true) return HTML_PAGE;
-    if (this.isStopped || !this.#needsEvents || (allowEmpty && this.#times.count === 0)) return undefined;
-    if (this.#error !== undefined)
-      return 'a stream ended with an error event, and counted as a success. To fail it, check its last event';
-    if (this.#times.count < events)
-      return `a stream ended before the ${events} events that it was asked for, and counted as a success. To fail it, check their number`;
-    return undefined;
   }
 
   #findProblem(missing: string | undefined): StreamProblem | undefined {
     if (!this.#needsEvents) return undefined;
     if (this.#isWrongPage) return { code: NOT_A_STREAM, message: HTML_PAGE };
     if (missing !== undefined) return { code: TRUNCATED_STREAM, message: `the stream ended inside an event: ${missing}` };
-    if (this.#times.count > 0 || this.#options.allowEmpty === true) return undefined;
+    const { events = 0, allowEmpty = false, allowErrors = false } = this.#options;
+    const { count } = this.#times;
+    if (count === 0 && allowEmpty) return undefined;
     if (this.#error !== undefined) {
+      if (allowErrors) return undefined;
       const quoted = hideSecrets(this.#error.slice(0, QUOTED.searched)).replaceAll(/\s+/g, ' ').slice(0, QUOTED.shown);
-      return { code: STREAM_ERROR, message: `the stream had an error in place of its events: ${quoted}` };
+      const what = count === 0 ? 'had an error in place of its events' : 'ended with an error';
+      return { code: STREAM_ERROR, message: `the stream ${what}: ${quoted}` };
     }
+    if (count >= Math.max(1, events)) return undefined;
+    if (count > 0)
+      return { code: TRUNCATED_STREAM, message: `the stream ended after ${count} of the ${events} events that it was asked for` };
     const lacking = this.#hasEvents ? 'an event that counts' : 'any event';
     return { code: EMPTY_STREAM, message: `the stream ended without ${lacking}; the option allowEmpty accepts that` };
   }
@@ -237,7 +231,7 @@ export class EventStream {
     // An error is not passed to `counts`, which may expect the fields of an ordinary event.
     const doesCount = isError ? counts === undefined && this.#times.count > 0 : counts === undefined || isCounted(counts, event);
     if (isError) this.#error = event.data;
-    else if (doesCount) this.#error = undefined;
+    else if (doesCount && this.#error !== undefined && !isEndEvent(event)) this.#error = undefined;
     if (doesCount) this.#times.event();
   }
 }

@@ -49,7 +49,7 @@ test.each([
     name: 'POST /api Cart',
     answer: message === undefined ? { outcome: 'ok' } : { code: 'GRAPHQL_ERROR', message },
   });
-  expect((await post(options)).request).toMatchObject({ name: 'POST /api Cart', answer: { outcome: 'ok' } });
+  expect((await post({ ...options, graphql: false })).request).toMatchObject({ answer: { outcome: 'ok' } });
 });
 
 test.each([

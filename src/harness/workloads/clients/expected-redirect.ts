@@ -5,11 +5,9 @@ import { onlyReads } from '../http/options.ts';
 
 export const UNEXPECTED_REDIRECT = 'UNEXPECTED_REDIRECT';
 
-const LOGIN = /log[-_]?[io]n|sign[-_]?[io]n|\b(?:o?auth\w*|sso|saml\w*|sessions?|cas)\b/i;
-
 /**
  * Whether a redirect is ordinary without `expectRedirect`: it only corrects the scheme, 'www.' or a trailing slash, or it shows
- * the result of a write on a page that is no login.
+ * the result of a write.
  */
 export function isOrdinaryRedirect(method: string, first: URL, last: URL): boolean {
   if (
@@ -17,7 +15,7 @@ export function isOrdinaryRedirect(method: string, first: URL, last: URL): boole
     first.hostname.replace(/^www\./, '') === last.hostname.replace(/^www\./, '')
   )
     return true;
-  return !onlyReads(method) && !LOGIN.test(last.pathname);
+  return !onlyReads(method);
 }
 
 /** Returns a URL in the form that patterns have: without Java's session id, and without its origin if that is `origin`. */

@@ -43,6 +43,7 @@ const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'expectRedirect',
   'expectType',
   'graphql',
+  'allowErrors',
   'formerName',
   'timeout',
   'service',
@@ -114,7 +115,10 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   readonly cookies: Cookies = {
     get: (name, url = '/') => this.#jar.get(name, this.#cookieUrl(url)),
     set: (name, value, url = '/') => this.#jar.set(name, value, this.#cookieUrl(url)),
-    clear: () => this.#jar.clear(),
+    clear: () => {
+      this.#jar.clear();
+      this.#use.login.reset();
+    },
   };
 
   [CLIENT_PARTS](): ClientParts {

@@ -47,10 +47,12 @@ export interface RequestOptions {
   /** Media types that a response body may have, such as 'image/*'. Others fail with UNEXPECTED_MEDIA_TYPE. */
   readonly expectType?: string | readonly string[];
   /**
-   * Fails a response that has `errors` with GRAPHQL_ERROR. Default: such a response succeeds, with a hint.
-   * False leaves out the hint.
+   * True fails every response that has `errors` with GRAPHQL_ERROR, and false none. Default: a response to a GraphQL request
+   * fails if it has errors and no data.
    */
   readonly graphql?: boolean;
+  /** Lets a response succeed although it has GraphQL errors and no data, or is a stream that ends with an error. Default false. */
+  readonly allowErrors?: boolean;
   /** An earlier name of the request, by which thresholds and the gate's lists may still select it. */
   readonly formerName?: string;
   /**
@@ -158,7 +160,7 @@ export interface StreamOptions extends RequestOptions {
    */
   readonly counts?: (event: StreamEvent) => unknown;
   /**
-   * Number of events after which the stream is closed and counts as ok.
+   * Number of events after which the stream is closed and counts as ok. With fewer, it fails with TRUNCATED_STREAM.
    * @remarks Use it for endless streams.
    */
   readonly events?: number;

@@ -5,6 +5,8 @@ import type { Measures } from '../measures.ts';
 
 /** Error code of a stream that ended inside an event, or before the replies that were asked for. */
 export const TRUNCATED_STREAM = 'TRUNCATED_STREAM';
+/** Error code of a stream whose last event is an error. */
+export const STREAM_ERROR = 'STREAM_ERROR';
 
 /** Calls the user's option `counts`. @throws TypeError for an async function, whose promise would make every event count */
 export function isCounted<Event>(counts: (event: Event) => unknown, event: Event): boolean {

@@ -11,6 +11,8 @@ import { known } from '../../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { REFUSED_PAUSE_MS } from '../executors/closed-loop.ts';
 import type { Answer } from '../operation.ts';
+import type { BodyWatcher } from './exchange.ts';
+import type { Headers } from './read-exchange.ts';
 import type { ValidHttp } from './options.ts';
 import { answered, codeOf, DEADLINE_EXCEEDED, INVALID_RESPONSE, unanswered } from './answer.ts';
 
@@ -44,11 +46,20 @@ interface Parser {
 
 export interface ConnectionOptions {
   readonly request: ValidHttp;
+  /** Returns a watcher for the body of a successful response, if it needs one. */
+  readonly watchBody: (headers: Headers) => BodyWatcher | undefined;
   readonly timeoutMs: number;
   readonly clock: Clock;
   /** Called before each request. See `Saturate`. */
   readonly begin: () => ((answer: Answer) => void) | undefined;
   readonly onClosed: () => void;
+}
+
+interface ResponseHead {
+  readonly shouldKeepAlive: boolean;
+  readonly statusCode: number;
+  /** Names and values, alternating. */
+  readonly headers: readonly string[];
 }
 
 interface Pending {
@@ -74,6 +85,7 @@ export class AutocannonConnection {
   /** Requests in flight, oldest first, because responses come in the order of the requests. */
   #pending: Pending[] = [];
   #state = freshState();
+  #watcher: BodyWatcher | undefined;
   #cancelPause: Cancel | undefined;
   #cancelDeadline: Cancel | undefined;
 
@@ -90,11 +102,13 @@ export class AutocannonConnection {
     client._connect = () => this.#reconnect();
     client._doRequest = () => this.#sendNext();
     const { pipelinedRequests: requests } = client;
-    requests.addBody = () => {};
+    requests.addBody = (piece) => this.#watcher?.received(piece);
     const terminateRequest = requests.terminateRequest.bind(requests);
     requests.terminateRequest = () => terminateRequest() ?? NO_REQUEST;
-    client.on('headers', ({ shouldKeepAlive }: { readonly shouldKeepAlive: boolean }) => {
+    client.on('headers', ({ shouldKeepAlive, statusCode, headers }: ResponseHead) => {
       this.#state.saidClose = !shouldKeepAlive;
+      this.#watcher?.end();
+      this.#watcher = statusCode < 300 ? this.#options.watchBody(contentHeaders(headers)) : undefined;
     });
     client.on('response', (status: number) => this.#receive(status));
     client.on('connError', (error: Error) => {
@@ -103,6 +117,7 @@ export class AutocannonConnection {
     client.once('done', () => {
       this.#cancelPause?.();
       this.#cancelDeadline?.();
+      this.#watcher?.end();
       this.#options.onClosed();
     });
   }
@@ -129,7 +144,11 @@ export class AutocannonConnection {
     }
     this.#pending.shift();
     state.answers++;
-    oldest.settle(answered(this.#options.request, status));
+    const { request } = this.#options;
+    const answer = answered(request, status);
+    const problem = this.#watcher?.end();
+    this.#watcher = undefined;
+    oldest.settle(answer.outcome === 'ok' && problem ? unanswered(request, problem.code, true, problem.message) : answer);
   }
 
   /** Starts the connection's single timer. When it fires, it checks the deadline of the oldest request. */
@@ -196,6 +215,16 @@ export class AutocannonConnection {
     if (!this.#state.invalid && !parser.hadError && Math.max(parser.headerSize, keptBytes) <= LARGEST_HEADERS_BYTES) return;
     conn.destroy(Object.assign(new Error('the server sent an invalid response'), { code: INVALID_RESPONSE }));
   }
+}
+
+/** Returns the headers that say how to read the body. */
+function contentHeaders(all: ResponseHead['headers']): Headers {
+  const found: Record<string, string | undefined> = {};
+  for (let at = 0; at < all.length; at += 2) {
+    const name = all[at] as string;
+    if (/^content-(?:type|encoding)$/i.test(name)) found[name.toLowerCase()] = all[at + 1];
+  }
+  return found;
 }
 
 /** Destroys a connection and removes its listeners, so that its late events do not count for the next connection. */

@@ -2,11 +2,14 @@
 
 import { createRequire } from 'node:module';
 import { known } from '../../../runtime/assert.ts';
+import { isGraphqlRequest } from '../clients/graphql.ts';
+import { watchBody } from '../clients/reported-failure.ts';
 import { autocannon as executor } from '../executors/autocannon.ts';
 import { hasExecutor } from '../executors/executor-kind.ts';
 import type { DriverContext, Saturate } from '../driver.ts';
 import type { ValidHttp } from './options.ts';
 import { type AutocannonClient, AutocannonConnection } from './autocannon-connection.ts';
+import type { Headers } from './read-exchange.ts';
 import { bytesOf, urlsOf } from './request.ts';
 import { withUserAgent } from './user-agent.ts';
 
@@ -44,6 +47,8 @@ export function prepareAutocannon(request: ValidHttp, context: DriverContext): S
       `the load ${name} is for autocannon`,
     );
     const { method, headers } = request;
+    const sent = { isGraphql: isGraphqlRequest(request.url, bytesOf(request.body)) };
+    const watch = (given: Headers) => (request.allowErrors === true ? undefined : watchBody(sent, given));
     const clients = new Set<AutocannonClient>();
     let left = connections;
     let run: AutocannonRun | undefined;
@@ -66,7 +71,7 @@ export function prepareAutocannon(request: ValidHttp, context: DriverContext): S
       skipAggregateResult: true,
       setupClient(client) {
         clients.add(client);
-        new AutocannonConnection(client, { request, timeoutMs, clock, begin, onClosed }).attach();
+        new AutocannonConnection(client, { request, watchBody: watch, timeoutMs, clock, begin, onClosed }).attach();
       },
     });
     // Stop if all connections have closed already, which happens when there was nothing to send.

@@ -7,6 +7,7 @@ import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import type { Deadlines } from '../../../runtime/deadlines.ts';
 import type { NumberedAction } from '../action.ts';
 import { inTurn } from '../addresses.ts';
+import { watchBody } from '../clients/reported-failure.ts';
 import type { Caller, Driver, DriverContext, Invoke, Saturate } from '../driver.ts';
 import { Hints } from '../hints.ts';
 import type { Answer } from '../operation.ts';
@@ -69,7 +70,13 @@ export class HttpDriver implements Driver<NumberedAction> {
     this.#transcript = context.transcript;
     this.#surveyResponses = context.surveyResponses;
     this.#timeoutMs = workload.timeoutMs ?? timeoutMs;
-    this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
+    this.#context = {
+      clock,
+      check: own?.check && httpCheck(own.check),
+      watchBody: workload.allowErrors === true ? undefined : watchBody,
+      maxAnswerBytes,
+      loop: tracer?.loop,
+    };
     const destinations = urlsOf(workload, context).map((url) => ({
       url,
       connections: this.#transport.connectionsTo(url.origin),

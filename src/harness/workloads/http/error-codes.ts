@@ -1,4 +1,6 @@
 import { constants } from 'node:os';
+import { GRAPHQL_ERROR } from '../clients/graphql.ts';
+import { STREAM_ERROR, TRUNCATED_STREAM } from '../clients/stream-times.ts';
 import { codesOfFunctions } from '../request-options.ts';
 import type { CodeQuestion, ErrorCodes } from '../workload-kind.ts';
 import { ANSWER_TOO_LARGE } from './answer-limits.ts';
@@ -7,6 +9,8 @@ import type { ValidHttp } from './options.ts';
 import { REDIRECT_FAILED } from './redirect-rules.ts';
 
 const HTTP_CODES = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
+/** The failures that a successful response may report in its body. */
+const BODY_CODES = [GRAPHQL_ERROR, STREAM_ERROR, TRUNCATED_STREAM];
 /** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
 const LIBRARY_CODES =
   /^(ERR_|UND_ERR_|EAI_|UNABLE_TO_|INVALID_(CA|PURPOSE)$|ENOTFOUND$|HOSTNAME_MISMATCH$|PATH_LENGTH_EXCEEDED$)|(^|_)(CERT|CRL)(_|$)|Error$/;
@@ -19,7 +23,7 @@ export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): 
       ...(workload.followRedirects === true ? [REDIRECT_FAILED] : []),
       ...(workload.proxy === undefined ? [] : ['PROXY_REFUSED']),
     ],
-    unlisted: [...errorStatuses(workload, outcome), ...Object.keys(constants.errno)],
+    unlisted: [...errorStatuses(workload, outcome), ...BODY_CODES, ...Object.keys(constants.errno)],
     pattern: LIBRARY_CODES,
     others: 'those of the operating system and TLS, and statuses that are not expected, such as 503 or 5xx',
   };

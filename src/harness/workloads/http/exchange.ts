@@ -27,12 +27,27 @@ import {
   unanswered,
 } from './answer.ts';
 
+export interface BodyProblem {
+  readonly code: string;
+  readonly message: string;
+}
+
+/** Reads a body while it arrives, to see whether it reports a failure. */
+export interface BodyWatcher {
+  /** @param piece is valid only during the call */
+  received(piece: Buffer): void;
+  /** Must be called when the response has ended, also after a failure. */
+  end(): BodyProblem | undefined;
+}
+
 export interface ExchangeContext {
   readonly clock: Clock;
   /** Measures how busy this thread's event loop is. Undefined if nothing is traced. */
   readonly loop?: BusyLoop | undefined;
   /** Checks responses with an expected status. Without a check, bodies are not kept in memory. */
   readonly check: HttpCheck | undefined;
+  /** Is asked for each expected response with a status from 200 to 299. */
+  readonly watchBody?: ((request: Outgoing, headers: HttpAnswer['headers']) => BodyWatcher | undefined) | undefined;
   /** Limit for a body that `check` receives, as sent and decompressed. */
   readonly maxAnswerBytes: number;
 }
@@ -51,6 +66,8 @@ export interface HttpCaller extends Caller {
    * this method.
    */
   redirected?(status: number, location: string, exchange: Exchange): void;
+  /** Sees each piece of the body. */
+  sawPiece?(piece: Buffer): void;
 }
 
 export class HttpExchange extends Timed implements Waiting, RequestHandler {
@@ -78,6 +95,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   #body: KeptBody | undefined = undefined;
   /** Beginning of the body of an error response, where most services explain the error. */
   #explanation: KeptBody | undefined = undefined;
+  #watcher: BodyWatcher | undefined = undefined;
   /** Milliseconds for which the connection was idle before the last attempt. */
   #idleMs = 0;
   /** Error that ended the first attempt, if there is a second. */
@@ -142,6 +160,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#status = status;
     if (this.#caller.redirected !== undefined) this.#location = findRedirect(this.#outgoing, status, headers);
     this.#serverTiming = headers['server-timing']?.toString();
+    if (status >= 200 && status < 300 && isExpected(this.#outgoing, status))
+      this.#watcher = this.#context.watchBody?.(this.#outgoing, headers);
     if (this.#context.check === undefined && status < 300) return;
     this.#headers = { ...headers };
     if (!isExpected(this.#outgoing, status)) this.#explanation = status < 400 ? undefined : new KeptBody(EXPLANATION_BYTES);
@@ -150,6 +170,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
 
   onResponseData(controller: Controller, piece: Buffer): void {
     this.#explanation?.addBeginning(piece);
+    this.#watcher?.received(piece);
+    this.#caller.sawPiece?.(piece);
     try {
       this.#body?.add(piece);
     } catch (error) {
@@ -160,7 +182,15 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   onResponseEnd(): void {
     const nowMs = this.#context.clock.now();
     this.#connection?.responded(nowMs);
-    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers), nowMs);
+    const problem = this.#endWatching();
+    if (problem !== undefined) this.#end(unanswered(this.#outgoing, problem.code, true, problem.message), nowMs);
+    else this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers), nowMs);
+  }
+
+  #endWatching(): BodyProblem | undefined {
+    const watcher = this.#watcher;
+    this.#watcher = undefined;
+    return watcher?.end();
   }
 
   onResponseError(_controller: Controller | null, error: Error): void {
@@ -244,6 +274,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   }
 
   #close(): void {
+    this.#endWatching();
     this.#body?.release();
     this.#explanation?.release();
     this.#body = undefined;

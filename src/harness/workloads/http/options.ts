@@ -57,6 +57,7 @@ export const http = deferred(() =>
     ...requestOptions,
     maxAnswerBytes,
     followRedirects: trueOrFalse().default(false),
+    allowErrors: trueOrFalse().optional(),
     ...httpTransportOptions,
   }),
 );
@@ -80,6 +81,7 @@ export interface ValidHttp extends ValidHttpTransport {
   /** Limit for a body that the check receives. Undefined for the default. */
   readonly maxAnswerBytes?: number | undefined;
   readonly followRedirects?: boolean | undefined;
+  readonly allowErrors?: boolean | undefined;
 }
 
 /** Returns plain data that can be sent to a generator. The generator gets the functions by loading the scenario's module. */

@@ -93,11 +93,8 @@ export class RedirectChain {
    * Describes the redirects for statistics.
    * @param request has the secrets that the description must not contain
    */
-  describe(request: JudgedRequest): Redirected {
-    const [from, to] = [this.#firstUrl, this.#target.url];
-    const origin = to.origin === from.origin ? '' : to.origin;
-    const endsWhereSent = origin === '' && to.pathname === from.pathname;
-    return { count: this.#count, place: endsWhereSent ? undefined : shownPlace(request, origin + withoutIds(to.pathname)) };
+  describe(request: JudgedRequest, isLogin: boolean): Redirected {
+    return { count: this.#count, place: describePlace(request, this.#firstUrl, this.#target.url), ...(isLogin && { isLogin }) };
   }
 
   /** Returns the outcome of the whole chain. @param last the outcome of its last request */
@@ -124,6 +121,12 @@ export class RedirectChain {
     const outcome = this.#mayHaveWritten ? 'info' : 'fail';
     return { outcome, code: REDIRECT_FAILED, message: errorMessage(error), exchange: this.#exchange ?? {} };
   }
+}
+
+/** Names where redirects have ended. Undefined if that is where they began. */
+export function describePlace(request: JudgedRequest, from: URL, to: URL): string | undefined {
+  const origin = to.origin === from.origin ? '' : to.origin;
+  return origin === '' && to.pathname === from.pathname ? undefined : shownPlace(request, origin + withoutIds(to.pathname));
 }
 
 const ADDED_FIELDS = ['waitMs', 'connectMs', 'tlsMs', 'bytesSent', 'bytesReceived', 'resent'] as const;

@@ -4,6 +4,7 @@ import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
 import type { Answer, Exchange } from '../operation.ts';
 import type { Caller } from '../driver.ts';
 import type { HttpCaller, HttpExchange } from './exchange.ts';
+import { hasPasswordField, isLoginRedirect } from './login-page.ts';
 import type { Outgoing } from './outgoing.ts';
 import { RedirectChain, type RedirectPolicy } from './redirect-chain.ts';
 import { MAX_REDIRECTS } from './redirect-rules.ts';
@@ -24,6 +25,7 @@ export class RedirectedOperation extends Timed implements HttpCaller {
   #exchange: HttpExchange | undefined = undefined;
   /** The redirects so far. Undefined until the first one. */
   #chain: RedirectChain | undefined = undefined;
+  #asksForPassword = false;
 
   constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange, limits: RedirectLimits) {
     super();
@@ -61,6 +63,10 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     this.#end(this.#chain?.finish(answer) ?? answer);
   }
 
+  sawPiece(piece: Buffer): void {
+    if (this.#chain !== undefined) this.#asksForPassword ||= hasPasswordField(piece);
+  }
+
   timeIsUp(): void {
     this.#exchange?.expire();
   }
@@ -68,7 +74,10 @@ export class RedirectedOperation extends Timed implements HttpCaller {
   #end(answer: Answer): void {
     this.#deadlines.remove(this);
     const chain = this.#chain;
-    if (chain === undefined || chain.count === 0) this.#caller.answered(answer);
-    else this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected: chain.describe(this.#first) } });
+    if (chain === undefined || chain.count === 0) return this.#caller.answered(answer);
+    const first = this.#first;
+    const isLogin =
+      answer.outcome === 'ok' && isLoginRedirect(first.method, new URL(first.line.url), chain.target.url, this.#asksForPassword);
+    this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected: chain.describe(first, isLogin) } });
   }
 }

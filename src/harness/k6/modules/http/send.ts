@@ -23,6 +23,7 @@ import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
 import { STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
 import { INVALID_URL } from './invalid-url.ts';
+import { judgeResponse } from './judge-response.ts';
 import { ScriptResponse, withOwnProperties } from './response.ts';
 
 const MAX_BODY_BYTES = 128 * 2 ** 20;
@@ -38,11 +39,13 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
   const { shared, use, pools, clock } = host;
   const { script } = user;
   const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? SCRIPT_TIMEOUT_MS, option: TIMEOUT_OPTION };
+  let firstUrl: URL | null = null;
   for (let request = first, redirects = 0; ; redirects++) {
     if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
     const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;
+    firstUrl ??= url;
     const given = request.name?.trim() || undefined;
     const route = given === undefined && url !== null ? shared.routes.identify(request.method, url, request.body) : undefined;
     const name = given ?? route?.name ?? `${request.method} (invalid URL)`;
@@ -76,8 +79,11 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
         answer = { ...answer, message: `${answer.message?.replace(RAISE_THE_LIMIT, '')}${TOO_LARGE_ADVICE}` };
     }
     const endMs = hop?.endMs ?? clock.now();
-    if (!user.countRequest(host, name, startMs, endMs, answer, route)) return user.abandonIn(host);
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
+    const isFollowed = redirects < request.redirects && REDIRECTS.has(response.status);
+    if (answer.outcome === 'ok' && !isFollowed && hop !== undefined && url !== null)
+      answer = judgeResponse(answer, hop, { method: first.method, first: firstUrl ?? url, last: url, redirects }, use);
+    if (!user.countRequest(host, name, startMs, endMs, answer, route)) return user.abandonIn(host);
     if (user.load === undefined) noteSetupFailure(user, request, response.status);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
     if (response.status === 0 && script.options.throw)
@@ -85,8 +91,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     if (url === null || hop === undefined || response.status === 0) return withOwnProperties(response);
     const cookies = hop.headers['set-cookie'];
     if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
-    const next =
-      redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop, shared.sites) : undefined;
+    const next = isFollowed ? redirected(request, url, hop, shared.sites) : undefined;
     if (next === undefined) return withOwnProperties(response);
     request = next;
   }

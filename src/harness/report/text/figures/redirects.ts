@@ -12,10 +12,12 @@ export function redirectedLoads({
   network = [],
   loads = [],
   subjects = [],
+  reasons = [],
   ...context
-}: Pick<ScenarioResult, 'network' | 'loads' | 'subjects'> & LoadContext): string[] {
+}: Pick<ScenarioResult, 'network' | 'loads' | 'subjects' | 'reasons'> & LoadContext): string[] {
   return network.flatMap(({ load, redirects }) => {
     if (redirects === undefined || redirects.endings.length === 0) return [];
+    if (reasons.some((reason) => reason.kind === 'redirected' && reason.load === load)) return [];
     // Sound flows follow redirects all the time, so the verdict decides when to warn of theirs.
     if (subjects.some((subject) => subject.load === load && subject.kind === 'request')) return [];
     const { requests, endings } = redirects;

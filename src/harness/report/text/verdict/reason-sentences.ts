@@ -72,7 +72,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
-      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of ${theLoad(reason.load, scenario)} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
+      return describeRedirects(reason, scenario);
     case 'script-stopped':
       return known(scenario.script?.stops[reason.stop], 'the stop of a reason').message;
     case 'empty-threshold': {
@@ -92,6 +92,14 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'slower':
       return 'slower than the commit it was compared with';
   }
+}
+
+function describeRedirects(reason: ReasonOf<'redirected'>, scenario: ScenarioResult): string {
+  const { count, requests, load, place } = reason;
+  const redirected = `${formatCount(count)} of ${formatCount(requests)} requests of ${theLoad(load, scenario)} were redirected to`;
+  return isWarning(reason)
+    ? `${redirected} ${place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`
+    : `${redirected} the login page ${place}, so their own pages were not tested. Send valid credentials, or request that page directly`;
 }
 
 function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, checked, subjects }: ScenarioResult): string {

@@ -1,0 +1,39 @@
+// Recognises a request that was sent to a login page. That page has the status 200, so the request looks like a success.
+
+import { onlyReads } from './options.ts';
+
+const word = (words: string): RegExp => new RegExp(`(?<![a-z])(?:${words})(?![a-z])`, 'i');
+
+const LOGIN = word('log[-_]?[io]n|sign[-_]?[io]n|o?auth|authori[sz]e|authenticate|sso|saml|cas|sessions?/new');
+const LOGOUT = word('log[-_]?o(?:ut|ff)|sign[-_]?out');
+/** Sound servers lead from these pages to the login. */
+const BEFORE_LOGIN = word('sign[-_]?up|register|registration|password|reset|confirm|activate|verify');
+/** The parameters in which a login page gets the address to return to. */
+const RETURN_PARAMETER = /next|return|redirect|continue|callback|goto/i;
+const PASSWORD_FIELD = /<input[^>]{0,500}\stype=["']?password/gi;
+
+export function isLoginPath(path: string): boolean {
+  return LOGIN.test(path);
+}
+
+export function isLogoutPath(path: string): boolean {
+  return LOGOUT.test(path);
+}
+
+/** Whether a page, or a piece of it, asks for one password. A form that sets a new password has several such fields. */
+export function hasPasswordField(html: Buffer): boolean {
+  return html.includes('password') && html.toString('latin1').match(PASSWORD_FIELD)?.length === 1;
+}
+
+/** Whether a request for `first` has ended at a login page that it did not ask for. */
+export function isLoginRedirect(method: string, first: URL, last: URL, asksForPassword: boolean): boolean {
+  const asked = first.pathname;
+  if ([LOGIN, LOGOUT, BEFORE_LOGIN].some((pattern) => pattern.test(asked))) return false;
+  const isOtherHost = last.hostname.replace(/^www\./, '') !== first.hostname.replace(/^www\./, '');
+  if (!isOtherHost && last.pathname.replace(/\/$/, '') === asked.replace(/\/$/, '')) return false;
+  if (LOGIN.test(last.pathname) || (isOtherHost && LOGIN.test(last.hostname))) return true;
+  const leadsBack = ([name, value]: [string, string]): boolean =>
+    RETURN_PARAMETER.test(name) && URL.parse(value, first.href)?.pathname === asked;
+  // '/' often leads to a home page such as '/en', and a write to its result. Either may have a login form in a corner.
+  return [...last.searchParams].some(leadsBack) || (asksForPassword && asked !== '/' && onlyReads(method));
+}
