@@ -35,7 +35,7 @@ export function didYouMeanFlag(flag: string, flags: readonly string[]): string {
 }
 
 /** Optimal string alignment: insertions, deletions, substitutions and swaps count 1 each. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row++) {

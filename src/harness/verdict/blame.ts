@@ -27,7 +27,9 @@ export function blamesSystem({ kind, exitCode }: Reason): boolean {
 export function isLocalDoubt(reason: Reason, { thresholds }: ScenarioResult): boolean {
   if (reason.kind === 'recovery-unknown') return reason.wasHardlyTried === true;
   const result = reason.kind === 'undecided-threshold' ? thresholds[reason.threshold] : undefined;
-  return reason.kind === 'ambiguous-threshold' || (result !== undefined && isUnmeasured(result));
+  return (
+    reason.kind === 'ambiguous-threshold' || reason.kind === 'low-percentile' || (result !== undefined && isUnmeasured(result))
+  );
 }
 
 /** Whether a doubt outranks missed thresholds. No doubt excuses failed operations, and lateness hides no wrong result. */

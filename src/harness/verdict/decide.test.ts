@@ -32,9 +32,9 @@ test.each([
   expect(exitCode({ ...healthy(thresholds), ownMetrics })).toBe(expected);
 });
 
-test('a percentile that looks like a share gets a warning', () => {
+test('a percentile that looks like a share is undecided', () => {
   expect(decideInWords(healthy({ response_time: 'p(0.95)<500' }))).toEqual([
-    '0 threshold response_time: p(0.95) judges only the lowest 0.95% of the values; did you mean p(95)?',
+    '96 threshold response_time: p(0.95) judges only the lowest 0.95% of the values; did you mean p(95)?',
   ]);
   expect(decideInWords(healthy({ response_time: 'p(0.5)<500' }))).toHaveLength(1);
   for (const threshold of ['p(95)<500', 'p(1)<500', 'p(0.1)>5', 'p(0)>0', 'max<5'])
@@ -64,7 +64,8 @@ test('a warning or a threshold is no failed subject', () => {
 });
 
 test('a warning does not hide a failure, and is not among the reasons of the exit code', () => {
-  const scenario = { ...healthy({ response_time: 'p(0.95)<500' }), invalid: ['late'] };
+  const scenario = { ...healthy(), invalid: ['late'] };
+  Object.assign(scenario.loads?.[0] as LoadResult, { cutOffInPause: 4 });
   expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] })).toEqual({
     code: 96,
     reasons: ['steady: invalid: late'],

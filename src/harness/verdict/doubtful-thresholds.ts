@@ -24,7 +24,11 @@ export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' |
   const low = written.filter(({ name, threshold }) => percentileWarning(parseExpression(threshold, name)) !== undefined);
   return [
     ...ambiguous(written, scenario.ownMetrics ?? []),
-    ...low.map(({ at }): Reason => ({ kind: 'low-percentile', exitCode: EXIT.passed, threshold: at })),
+    // Almost any system keeps a limit on its fastest requests, so only a miss decides such a threshold.
+    ...low.map(({ at }): Reason => {
+      const exitCode = scenario.thresholds[at]?.passed === true ? EXIT.invalid : EXIT.passed;
+      return { kind: 'low-percentile', exitCode, threshold: at };
+    }),
     ...scenario.thresholds.flatMap(({ withWarmUp }, threshold): Reason[] =>
       withWarmUp === undefined ? [] : [{ kind: 'held-without-warm-up', exitCode: EXIT.passed, threshold }],
     ),

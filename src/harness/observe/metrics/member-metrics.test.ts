@@ -108,22 +108,27 @@ describe('counters', () => {
     expect(await judged(run, 'errors_total,code:4xx', 'count==0')).toMatchObject({ verdict: 'passed', observed: 0 });
   });
 
-  test('an absent series is zero, with a note that shows a misspelt name', async () => {
-    const run = api(ERRORS, 0, 0, 1, 1, 1, 1, 1);
-    expect(await judged(run, 'errors_total,code:503', 'count==0')).toEqual({
-      verdict: 'passed',
-      observed: 0,
-      note: 'the metric errors_total never had these labels, so it counts as 0',
-    });
-    expect(await judged(run, 'erors_total', 'max==0')).toEqual({
-      verdict: 'passed',
-      observed: 0,
-      note: "no member reported erors_total, so it counts as 0; did you mean 'errors_total'?",
+  test.for([
+    ['errors_total,code:503', 'count==0', 'the metric errors_total never had these labels, so it counts as 0'],
+    ['retries_total', 'max==0', 'no member reported retries_total, so it counts as 0'],
+  ])('an absent series is zero, and gets no tick: %s', async ([tags, threshold, note]) => {
+    const result = await judged(api(ERRORS, 0, 0, 1, 1, 1, 1, 1), tags, threshold);
+    expect(result).toEqual({ verdict: 'passed', observed: 0, unsampled: true, note: expect.stringContaining(note) });
+  });
+
+  test('a misspelt value of a label does not count as zero', async () => {
+    expect(
+      await judged(api('errors_total{kind="timeout"}', 0, 0, 1, 1, 1, 1, 1), 'errors_total,kind:timout', 'count==0'),
+    ).toEqual({
+      verdict: 'undecided',
+      note: 'no series of errors_total has kind:timout: write kind:timeout',
     });
   });
 
   test.each([
     ['errors', 'failed', 'no member has errors: write errors_total'],
+    ['erors_total', 'failed', 'no member has erors_total: write errors_total'],
+    ['error', 'failed', 'no member has error: write errors_total'],
     ['errors_total,member:apu', 'failed', "no service with metrics is called 'apu'; choose one of api"],
     ['errors_total,status:500', 'undecided', "no series of errors_total has the label 'status'; its labels: code"],
   ])('what cannot match does not pass: %s', async (tags, verdict, note) => {
@@ -224,7 +229,7 @@ describe('gauges', () => {
     expect(await observed('queue,phase:warmup', 'max<1')).toBe(90);
     expect(await judged(run, 'queu', 'max<1')).toEqual({
       verdict: 'failed',
-      note: "no member reported queu; did you mean 'queue'?",
+      note: 'no member has queu: write queue',
     });
   });
 

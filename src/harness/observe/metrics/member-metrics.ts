@@ -2,6 +2,7 @@
 
 import type { MemberFigures, Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { findMeant } from '../../../runtime/misspelling.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { Threshold, ThresholdTags } from '../../scenario/thresholds.ts';
 import { shownLabelValue } from './hidden-labels.ts';
@@ -119,14 +120,31 @@ function noMemberNote(all: readonly MemberSeries[], { member }: ThresholdTags): 
 function wrongSelector(members: readonly MemberSeries[], { name = '', labels = {} }: ThresholdTags): Observation | undefined {
   const isReported = (each: string) => members.some(({ names }) => names.has(each));
   if (!isReported(name)) {
-    const meant = [`${name}_total`, `${name}_count`, name.replace(/_total$/, '')].find(isReported);
+    const spellings = [name, `${name}_total`, `${name}_count`, name.replace(/_total$/, '')];
+    const reported = members.flatMap(({ names }) => [...names.keys()]);
+    const meant = spellings.find(isReported) ?? findMeant(name, reported) ?? findMeant(`${name}_total`, reported);
     return meant === undefined ? undefined : { note: `no member has ${name}: write ${meant}` };
   }
   const known = new Set(members.flatMap(({ names }) => [...(names.get(name) ?? [])]));
   const unknown = Object.keys(labels).find((label) => !known.has(label) && !OPTIONAL_LABELS.has(label));
-  if (unknown === undefined) return undefined;
+  if (unknown === undefined) return misspeltValue(members, name, labels);
   const others = known.size === 0 ? 'none' : [...known].slice(0, MAX_LABELS_SHOWN).join(', ');
   return { undecided: true, note: `no series of ${name} has the label '${unknown}'; its labels: ${others}` };
+}
+
+function misspeltValue(
+  members: readonly MemberSeries[],
+  name: string,
+  labels: Readonly<Record<string, string>>,
+): Observation | undefined {
+  const pairs = members.flatMap(({ series }) => series.flatMap((each) => (each.name === name ? parseLabels(each.labels) : [])));
+  for (const [label, value] of Object.entries(labels)) {
+    const values = pairs.flatMap(([each, own]) => (each === label ? own : []));
+    const meant = values.includes(value) ? undefined : findMeant(value, values);
+    if (meant !== undefined)
+      return { undecided: true, note: `no series of ${name} has ${label}:${value}: write ${label}:${meant}` };
+  }
+  return undefined;
 }
 
 /**
@@ -145,5 +163,5 @@ function withoutSeries(
   if (figure === undefined && !name.endsWith('_total')) return { note: absent + hint };
   if (figure?.note !== undefined)
     return { ...figure, note: names.length === 0 ? figure.note : `${figure.note}; ${absent}${hint}` };
-  return { observed: 0, note: `${absent}, so it counts as 0${hint}` };
+  return { observed: 0, unsampled: true, note: `${absent}, so it counts as 0${hint}` };
 }

@@ -49,7 +49,7 @@ export const thresholdResult = z.strictObject({
   threshold: z.string().describe('Such as p(99)<500'),
   observed: z.number().optional().describe('Absent when nothing was measured; the threshold has then not passed'),
   isDefault: z.literal(true).optional().describe('A default threshold, which the scenario may replace'),
-  onlyWarns: z.literal(true).optional().describe('A default threshold that does not count, because a k6 script judges the run'),
+  onlyWarns: z.literal(true).optional().describe('Only in older results: a default threshold that did not count for a k6 script'),
   script: metricKind
     .optional()
     .describe("Present if `metric` is one of a k6 script, with k6's meaning. It may pass without `observed`"),
@@ -74,6 +74,7 @@ export const thresholdResult = z.strictObject({
     .describe(
       "Only for a threshold on failures with tags of the user's or a route's former name: the subjects for which it replaces the defaults",
     ),
+  unsampled: z.literal(true).optional().describe('It selects no sample, so its value counts as 0. It gets no tick'),
   undecided: z.literal(true).optional().describe('The evidence does not say whether it holds; it has not passed'),
   passed: z.boolean(),
   aborted: z.boolean(),

@@ -80,11 +80,17 @@ test.each([
 test('a threshold on a name that never came lists those that did', () => {
   expect(judged('trend{name:balanse}', 'max<1')).toMatchObject({
     passed: false,
-    note: "no trend was called 'balanse'; there were balance",
+    note: "no trend was called 'balanse'; did you mean 'balance'?",
   });
   expect(judged('counter{name:order}', 'count==0')).toMatchObject({
+    passed: false,
+    undecided: true,
+    note: "no counter was called 'order'; did you mean 'orders'?",
+  });
+  expect(judged('counter{name:refunds}', 'count==0')).toMatchObject({
     passed: true,
-    note: "no counter was called 'order'; there were orders",
+    unsampled: true,
+    note: "no counter was called 'refunds'; there were orders",
   });
   expect(judged('checks{name:stock}', 'rate!=0')).toMatchObject({
     passed: false,

@@ -1,5 +1,6 @@
 // Computes the values that thresholds judge for requests, checks, metrics of flows, and streamed responses.
 
+import { findMeant } from '../../../../runtime/misspelling.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { selectsName } from '../../../result/metric-names.ts';
 import type { ThresholdTags } from '../../../scenario/thresholds.ts';
@@ -80,7 +81,10 @@ export function missingSample(
   const cells = samplesFor(measurements, (cell) => cell.kind === kind, load === undefined ? {} : { load });
   const names = [...new Set(cells.map((cell) => cell.name))];
   if (name === undefined || names.some((each) => selectsName(name, each))) return undefined;
-  return { note: `no ${kind} was called '${name}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
+  const missing = `no ${kind} was called '${name}'`;
+  const meant = findMeant(name, names);
+  if (meant !== undefined) return { undecided: true, note: `${missing}; did you mean '${meant}'?` };
+  return { note: `${missing}${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
 }
 
 /** Counts the streams that ended without an event. A request name counts as a stream only if one of its requests had an event. */
@@ -109,11 +113,14 @@ export function shareFigure(
 ): Observation | number | undefined {
   const cells = samplesFor(measurements, (cell) => cell.kind === kind, tags);
   const count = totalOf(cells, 'count');
-  if (count === 0) return missingSample(measurements, kind, tags) ?? (aggregation.kind === 'count' ? 0 : undefined);
+  if (count === 0)
+    return (
+      missingSample(measurements, kind, tags) ?? (aggregation.kind === 'count' ? { observed: 0, unsampled: true } : undefined)
+    );
   return aggregation.kind === 'count' ? count : totalOf(cells, 'sum') / count;
 }
 
-/** Computes the metrics `counter` and `events`. A counter that was never increased is 0, with a note. */
+/** Computes the metrics `counter` and `events`. A counter that was never increased is 0, unless its name is misspelt. */
 export function sumFigure(
   measurements: Measurements,
   metric: 'counter' | 'events',
@@ -127,5 +134,7 @@ export function sumFigure(
   if (rate === undefined) return undefined;
   const total = totalOf(samplesFor(measurements, isMeant, tags), metric === 'events' ? 'count' : 'sum');
   const observed = aggregation.kind === 'count' ? total : rate;
-  return { observed, ...(metric === 'counter' && missingSample(measurements, 'counter', tags)) };
+  const missing = metric === 'counter' ? missingSample(measurements, 'counter', tags) : undefined;
+  if (missing?.undecided === true) return missing;
+  return { observed, ...(named.length === 0 && { unsampled: true }), ...missing };
 }

@@ -1,6 +1,7 @@
 // Computes the values that thresholds on operations judge. Counts and shares cover the whole run. Times and rates per second
 // leave out the warm-up. The reason is that slow responses are allowed in the warm-up, but failures are not.
 
+import { findMeant } from '../../../../runtime/misspelling.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { Failure, Phase, ThresholdResult } from '../../../result/schema.ts';
@@ -39,7 +40,10 @@ export type MeasuredCells = Pick<Measurements, 'measured' | 'steps'>;
  * The observed value of a threshold. With `undecided`, the threshold has neither passed nor failed, and `note` says why.
  * Otherwise the threshold is judged by `observed`. Without `observed`, it fails if there are `untimed` operations.
  */
-export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed' | 'fewSamples'>;
+export type Observation = Pick<
+  ThresholdResult,
+  'observed' | 'bound' | 'note' | 'undecided' | 'unsampled' | 'untimed' | 'fewSamples'
+>;
 
 /** Returns the names and codes that these thresholds count. */
 export function judgedBy(thresholds: readonly Threshold[], routes?: RouteTable): Judged {
@@ -172,6 +176,8 @@ export function failuresFigure(measurements: Measurements, tags: ThresholdTags, 
 function doubtAbout(tag: string, failures: readonly Failure[]): Observation | undefined {
   const hidden = failures.find(({ code, message = '' }) => /Error$|^ERR_/.test(code) && mentions(message, tag));
   const codes = [...new Set(failures.map(({ code }) => code))];
+  const meant = findMeant(tag, codes);
+  if (meant !== undefined) return { undecided: true, note: `no error has the code '${tag}'; did you mean '${meant}'?` };
   if (hidden === undefined) return codes.length === 0 ? undefined : { note: `errors had other codes: ${listed(codes)}` };
   const note = `no error has the code '${tag}', but errors with the code '${hidden.code}' mention it: set \`code\` on what the function throws`;
   return { undecided: true, note };

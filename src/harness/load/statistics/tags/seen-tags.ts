@@ -1,6 +1,7 @@
 // Remembers a few of the tags that users gave, to explain a threshold whose tags matched nothing.
 
 import { didYouMean } from '../../../../runtime/did-you-mean.ts';
+import { findMeant } from '../../../../runtime/misspelling.ts';
 import { cut } from '../../../result/storage/text-limits.ts';
 import { BUILT_IN_TAGS } from '../../../scenario/thresholds.ts';
 import type { Tags } from '../../../workloads/tags.ts';
@@ -37,6 +38,16 @@ export class SeenTags {
       values.add(value);
     }
     return added && Object.fromEntries(added);
+  }
+
+  /** Whether a key or a value of the filter never occurred, and one that did is spelt almost like it. */
+  isMisspelt(filter: TagFilter): boolean {
+    return Object.entries(filter).some(([key, value]) => {
+      const values = this.#values.get(key);
+      if (values === undefined || values.size === 0)
+        return findMeant(key, [...this.#values.keys(), ...BUILT_IN_TAGS]) !== undefined;
+      return !values.has(value) && findMeant(value, values) !== undefined;
+    });
   }
 
   /** Says that nothing matched the filter, and which tags there were instead. */

@@ -85,6 +85,14 @@ test.each([
   });
 });
 
+test.for([
+  ['type:video', { passed: true, unsampled: true }],
+  ['type:apis', { passed: false, undecided: true }],
+  ['tpye:api', { passed: false, undecided: true }],
+])('a counter without samples for %s is %j', ([tag, expected]) => {
+  expect(judge({ [`counter{name:items,${tag}}`]: ['count==0'] })[0]).toMatchObject(expected);
+});
+
 test.each([
   ['http_reqs{typ:api}', "no sample of this metric had the tag typ:api; did you mean 'type'?"],
   ['http_reqs{nmae:cart}', "no sample of this metric had the tag nmae:cart; did you mean 'name'?"],

@@ -217,8 +217,11 @@ function observe(threshold: AnyThreshold, evidence: Evidence): Observation | und
     return observeSeries(threshold.series, threshold.expression.aggregation, evidence.measurements, evidence.findings.test);
   const { name, tags } = threshold.selector;
   const note = missingTags(evidence.measurements, threshold.selector);
-  // As without tags, a counter that was never increased is 0.
-  if (note !== undefined) return { ...(name === 'counter' && { observed: 0 }), note };
+  if (note !== undefined) {
+    // As without tags, a counter that was never increased is 0.
+    const isZero = name === 'counter' && evidence.measurements.tagged?.seen.isMisspelt(tags.userTags ?? {}) !== true;
+    return isZero ? { observed: 0, unsampled: true, note } : { note };
+  }
   const measurements = selectTagged(evidence.measurements, threshold.selector);
   const seen = OF_REQUESTS.has(name) ? asRequests(measurements, tags.load) : measurements;
   // Do not report the operation as missing if it has stream samples. An endless stream has events, but its request never ends.

@@ -59,9 +59,10 @@ export function askedThresholds(scenario: ScenarioResult): ShownThreshold[] {
 
 const UNDECIDED: Mark = { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'undecided' };
 
-/** Returns the marks that show whether a threshold held, was missed, or is undecided. */
-export function thresholdMarks({ passed, undecided, onlyWarns, isUnjudged }: Partial<ShownThreshold>): Mark {
+/** Returns the marks that show whether a threshold held, was missed, is undecided, or had nothing to judge. */
+export function thresholdMarks({ passed, undecided, onlyWarns, isUnjudged, unsampled }: Partial<ShownThreshold>): Mark {
   if (isUnjudged === true) return UNDECIDED;
+  if (passed === true && unsampled === true) return { symbol: '·', tone: 'doubtful', emoji: '❔', word: 'no samples' };
   if (passed === true) return { symbol: '✓', tone: 'good', emoji: '✅', word: 'held' };
   if (onlyWarns === true) return { symbol: '!', tone: 'doubtful', emoji: '⚠️', word: 'warning' };
   if (undecided === true) return UNDECIDED;

@@ -97,8 +97,10 @@ function fastWords(scenario: ScenarioResult): string {
   const open = thresholds.filter(({ undecided }) => undecided).length;
   const missed = thresholds.filter(({ passed }) => !passed).length - open;
   const number = thresholds.length;
+  const empty = thresholds.filter(({ unsampled }) => unsampled).length;
+  const held = number === 1 ? 'its threshold held' : `all ${number} thresholds held`;
   const words = {
-    passed: number === 1 ? 'its threshold held' : `all ${number} thresholds held`,
+    passed: empty === 0 ? held : `${number - empty} of ${number} thresholds held, and ${empty} had no samples`,
     failed: number === 1 ? 'its threshold did not hold' : `${missed} of ${number} thresholds did not hold`,
     unknown: `too little evidence to decide ${open} of ${number} thresholds; their notes say what is missing`,
     unchecked: number === 0 ? unjudgedWords(scenario) : 'no threshold is about times or rates',
