@@ -222,9 +222,9 @@ More examples:
     });
     const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
-      if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);
+      if (script?.isAlone !== true) return withOverrides(scenario, overrides);
       // The script has already applied the users and the duration, by the rules of k6.
-      const judged = { ...scenario, script: { ...script, onlyThresholds: !flag(invocation, 'strict') } };
+      const judged = { ...scenario, script: { ...script, isAlone: !flag(invocation, 'strict') } };
       return withOverrides(judged, { ...overrides, vus: undefined, durationMs: undefined });
     });
     await checkGrowth(growth, scenarios);

@@ -32,7 +32,7 @@ export const SCRIPT_OPTIONS = grouped('k6 scripts', {
     description: "ramp to this number of users within D, as in '30s:10'; may be repeated",
     defaultText: "the script's",
   },
-  strict: { description: "let the default rules fail the run, besides the script's thresholds" },
+  strict: { description: 'judge as in a scenario: also a late generator and unfinished iterations count' },
 });
 
 /** Adds the variables of -e to the environment. The error omits the argument, which may be a secret. @throws UsageError */

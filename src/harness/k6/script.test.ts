@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { filesOfScript, handleScriptSummary } from '../scenario/discover.ts';
+import { thresholdMarks } from '../report/text/verdict/threshold-table.ts';
 import { loadScript, openServer, runScript, writeFiles } from './testing/run-script.ts';
 import { known } from '../../runtime/assert.ts';
 
@@ -182,6 +183,43 @@ describe('what is missing or wrong is refused before the load, with its place', 
 });
 
 describe('metrics and thresholds', () => {
+  test.for([
+    ['failures', 'count==0', 'no samples'],
+    ['errors', 'rate<0.1', 'no samples'],
+    ['size', 'max>=0', 'no samples'],
+    ['sold{kind:coffee}', 'count==0', 'no samples'],
+    ['sold{kind:teas}', 'count==0', 'undecided'],
+    ['sold{knid:tea}', 'count==0', 'undecided'],
+    ['errors', 'rate>0.9', 'undecided'],
+    ['size', 'p(95)<5', 'undecided'],
+    ['http_req_failed{name:none}', 'rate<0.1', 'undecided'],
+    ['sold{kind:tea}', 'count==1', 'held'],
+  ])('the threshold %s %s is shown as: %s', async ([metric, threshold, word]) => {
+    const { thresholds } = await runScript(`import { Counter, Rate, Trend } from 'k6/metrics';
+      const [sold] = [new Counter('sold'), new Counter('failures'), new Rate('errors'), new Trend('size')];
+      export const options = { thresholds: { '${metric}': ['${threshold}'] } };
+      export default () => sold.add(1, { kind: 'tea' });`);
+    expect(thresholdMarks(thresholds[0]).word).toBe(word);
+  });
+
+  test.for([
+    [404, '', 1],
+    [404, 'check(reply, { missing: (r) => r.status === 404 })', 0],
+    [404, 'check(reply.status, { missing: (status) => status === 404 })', 0],
+    [404, 'check(reply, { fast: (r) => r.timings.duration >= 0 })', 1],
+    [404, 'reply.status; http.get(reply.url + "/other"); check(1, { other: true })', 2],
+    [500, 'check(reply, { ok: (r) => r.status === 200, again: (r) => r.status === 200 })', 0],
+    [500, 'check(reply, { responded: (r) => r.status > 0 })', 1],
+    [503, 'check(reply, { sheds: (r) => r.status === 503 })', 0],
+    [503, 'reply.status; check(1, { other: true })', 1],
+  ])('after the status %i and `%s`, %i failed requests are left to the default rules', async ([status, code, count]) => {
+    const server = await openServer((_, response) => response.writeHead(status).end());
+    const { uncaught } = await runScript(
+      `${HTTP}import { check } from 'k6'; export default () => { const reply = http.get('${server.origin}'); ${code} };`,
+    );
+    expect(uncaught).toBe(count);
+  });
+
   test('every type, with tags and groups, and with the samples of setup and teardown', async () => {
     const server = await openServer();
     const run = await runScript(
@@ -201,7 +239,11 @@ describe('metrics and thresholds', () => {
     );
     expect(run.errors).toEqual([]);
     expect(Object.values(run.observed)).toEqual([0.25, 6, 4, 3.25, 3, 5, 1, 4, 5 / 6, 1, undefined]);
-    expect(run.thresholds.filter(({ passed }) => !passed).map(({ metric }) => metric)).toEqual(['level', 'checks']);
+    expect(run.thresholds.filter(({ passed }) => !passed).map(({ metric }) => metric)).toEqual([
+      'level',
+      'checks',
+      'size{odd:never}',
+    ]);
     expect(run.steps.slice(0, 2)).toEqual(['shop / cart', 'shop']);
     expect(run.notes).toEqual([
       expect.stringContaining("'size' was given a value that is not a number"),
@@ -289,7 +331,7 @@ describe('a scenario that takes its loads from a script', () => {
     ]);
     expect(auth.received.map(({ headers }) => headers.host)).toEqual(['127.0.0.1:4000', 'auth:8080']);
     expect(run.notes).toContain("the script's requests to localhost:3000 go to api");
-    expect(run.scenario.script).toMatchObject({ onlyThresholds: false, thresholds: [{ metric: 'http_reqs' }] });
+    expect(run.scenario.script).toMatchObject({ isAlone: false, thresholds: [{ metric: 'http_reqs' }] });
   });
 
   test('a published side port of a service is not taken for its main one', async () => {

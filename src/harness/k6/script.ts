@@ -25,7 +25,7 @@ import { OUTSIDE_LOADS, type ValidScript } from './valid-script.ts';
 
 export class LoadedScript extends SharedState {
   readonly loads: readonly ScriptLoad[];
-  readonly valid: Omit<ValidScript, 'onlyThresholds'>;
+  readonly valid: Omit<ValidScript, 'isAlone'>;
   readonly users: UserPool;
   readonly hasSetup: boolean;
   readonly hasTeardown: boolean;

@@ -2,6 +2,7 @@
 // many values cost no memory.
 
 import type { MetricKind } from '../result/parts/script.ts';
+import { NearTags } from './near-tags.ts';
 import type { Series, Tags } from './valid-script.ts';
 
 export type { Tags };
@@ -53,6 +54,7 @@ export class SeriesIndex {
   /** Whether the bytes of requests, or the parts of their times, are recorded. */
   readonly watchesRequestDetails: boolean;
   readonly hasTags: boolean;
+  readonly nearTags = new NearTags();
   readonly #byMetric: ReadonlyMap<string, readonly Series[]>;
 
   /** @param hasOutputs whether every sample is written, with all its tags */

@@ -10,6 +10,7 @@ import { stackOf } from '../workloads/function-errors.ts';
 import type { FlowContext } from '../workloads/function/inputs.ts';
 import type { Measures, OwnKind, Point } from '../workloads/measures.ts';
 import { type Answer, isRetryable } from '../workloads/operation.ts';
+import { CheckedStatuses } from './checked-statuses.ts';
 import { scriptConsole } from './console.ts';
 import type { BuiltIns } from './loading/files.ts';
 import { type Exports, ModuleInstances } from './loading/instances.ts';
@@ -21,7 +22,7 @@ import { scriptCrypto } from './modules/web-crypto.ts';
 import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
-import { SAMPLE_PREFIX, toTexts } from './valid-script.ts';
+import { SAMPLE_PREFIX, type Series, toTexts } from './valid-script.ts';
 import type { Route } from '../result/parts/routes.ts';
 
 /** What a user runs in: an iteration of a flow, or `setup`, `teardown` or `handleSummary`. */
@@ -46,6 +47,7 @@ export class ScriptUser {
   readonly exports: Exports;
   readonly prototypes: OwnPrototypes | undefined;
   readonly timers: Timers = new Timers(this);
+  readonly statuses = new CheckedStatuses();
   /** The tags that the script has set for this user. */
   readonly tags: Record<string, string | number | boolean | undefined> = {};
   /** The path of the current group, such as '::shop::cart'. */
@@ -138,6 +140,7 @@ export class ScriptUser {
 
   beginIteration({ iteration: iterationInTest, random }: Pick<FlowContext, 'iteration' | 'random'>): void {
     if (!this.#hasOwnSeed) this.#random = random;
+    this.statuses.requested();
     this.iterationInScenario++;
     this.iterationInTest = iterationInTest;
     this.#modules.beginIteration(++this.iteration);
@@ -290,6 +293,13 @@ export class ScriptUser {
     for (const series of this.script.series.of(metric))
       if (series.tags.length === 0 || series.tags.every(([name, wanted]) => String(tags?.[name] ?? this.tagOf(name)) === wanted))
         this.report(series.name, value);
+      else if (series.type === 'counter') this.#reportNearTag(series, tags);
+  }
+
+  /** Only a counter counts as 0 without samples, so the others need no such evidence. */
+  #reportNearTag(series: Series, tags: Tags | undefined): void {
+    const meant = this.script.series.nearTags.find(series, tags, (name) => tags?.[name] ?? this.tagOf(name));
+    if (meant !== undefined) this.report(`${SAMPLE_PREFIX.meant}${series.name}\n${meant}`, 1);
   }
 
   /**
@@ -299,6 +309,7 @@ export class ScriptUser {
   countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer, route?: Route): boolean {
     const { load, measures, use } = host;
     use.hasRetryableRequest ||= isRetryable(answer);
+    this.statuses.requested();
     if (load !== undefined) {
       measures?.request(
         load,
@@ -310,7 +321,7 @@ export class ScriptUser {
         route,
         use.iteration,
       );
-      // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
+      // The default rules excuse a failed request that a flow has caught. `recordCheck` takes this sample back.
       if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);
     }
     return !this.isOver(host);
@@ -322,6 +333,8 @@ export class ScriptUser {
     const value = Number(holds);
     if (load !== undefined) measures?.sample(load, 'check', nameCheck(this.group, name.trim() || '(no name)'), value);
     else if (!holds) this.note(`the check '${name}' failed in ${this.group.split('::')[1]}`);
+    for (const request of this.statuses.takeJudged(holds))
+      if (load !== undefined) measures?.sample(load, 'uncaught-request', request, -1);
     this.record('checks', value, this.script.series.hasTags ? { check: name, ...tags } : undefined);
     if (this.script.hasSummary) this.report(`${SAMPLE_PREFIX.check}${this.group}::${name.replaceAll('::', ': ')}`, value);
     return holds;

@@ -53,8 +53,11 @@ export interface ValidScript {
   readonly columns: readonly string[] | undefined;
   readonly metrics: Readonly<Record<string, MetricKind>>;
   readonly outputs: readonly SampleOutput[];
-  /** Whether the script's thresholds alone decide the exit code, as in k6. */
-  readonly onlyThresholds: boolean;
+  /**
+   * Whether the script runs by itself. As in k6, an iteration may then outlast the test, and a late generator spoils no threshold
+   * that has held.
+   */
+  readonly isAlone: boolean;
   /** The highest number of users that are active at once. */
   readonly maxUsers: number;
   /** Whether the script may draw random numbers that follow from the seed. */
@@ -68,6 +71,8 @@ export interface ValidScript {
 export const SAMPLE_PREFIX = {
   /** One check, with the path of its group. */
   check: 'check:',
+  /** A tag that was probably meant by a series, in the form SERIES\nNAME:VALUE. */
+  meant: 'meant:',
   /** A sentence for the notes of the run. */
   note: 'note:',
   /** The script has called `exec.test.abort`. */

@@ -54,6 +54,7 @@ import type { PhaseTracker } from '../scenario/phases.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
+import { withoutOutlasting } from '../verdict/script-reasons.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
 import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInput } from '../verdict/lateness.ts';
 import { asRequests } from '../load/statistics/figures/flow-figures.ts';
@@ -136,7 +137,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const [errors, configuration] = [recorder.errors(), configurationOf(scenario)];
   const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument }, keepsHeld);
   const late =
-    scenario.script?.onlyThresholds === true
+    scenario.script?.isAlone === true
       ? judgeGeneratorsOfScript(problems, wasDelayed ? spoiled : [])
       : judgeGenerators({ problems, hasUnsent, spoiled, seeksKnee: saturation !== undefined });
   const { invalid, invalidKinds } = listInvalid([
@@ -187,7 +188,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(invalid.length > 0 && { invalidKinds }),
     ...(late.lateness.length > 0 && { lateness: late.lateness }),
     verdicts: {
-      fast: invalid.length > 0 ? 'invalid' : speed(thresholds.filter(({ onlyWarns }) => onlyWarns !== true)),
+      fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
       correct: answersVerdict(checks, checked),
       ...(nodes !== undefined && { nodes }),
       // The diagnosis, which runs later, may raise the verdict `explained` above 'partial'.
@@ -281,7 +282,7 @@ function judgeThresholds(
 ) {
   const { recorder, times, saturation, checks, failure, subjects } = parts;
   const findings = {
-    test: { durationMs: parts.durationMs, onlyThresholds: scenario.script?.onlyThresholds },
+    test: { durationMs: parts.durationMs, isAlone: scenario.script?.isAlone },
     faults: parts.figures,
     operationsLost: operationsLost(checks),
     drainTime: (expression: ThresholdExpression) => observeDrainTime(parts.ledger, expression),
@@ -292,9 +293,9 @@ function judgeThresholds(
   };
   const own = evaluateThresholds(allThresholds(scenario), recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
-  const defaults = defaultThresholds({ loads, subjects, thresholds: own, saturatedLoad: scenario.saturation?.load, isWhole });
-  const warnings = defaults.filter(({ passed }) => !passed).map((each) => ({ ...each, onlyWarns: true as const }));
-  const all = [...own, ...(scenario.script?.onlyThresholds === true ? warnings : defaults)];
+  const isAlone = scenario.script?.isAlone === true;
+  const judged = isAlone ? withoutOutlasting(loads, subjects) : { loads, subjects };
+  const all = [...own, ...defaultThresholds({ ...judged, thresholds: own, saturatedLoad: scenario.saturation?.load, isWhole })];
   // If the run was interrupted or a generator failed, thresholds without data are omitted instead of failed.
   const isCutShort = parts.interrupted || (failure !== undefined && parts.invalid.length > 0);
   const thresholds = isCutShort ? all.filter(({ observed }) => observed !== undefined) : all;

@@ -191,7 +191,7 @@ async function importScenario(path: string, origin: string, variants: readonly s
   // A variant is one of many runs, or has rules of its own, so it does not write the script's summary over that of another run.
   const script = base.script && {
     ...base.script,
-    onlyThresholds: false,
+    isAlone: false,
     summaryStats: undefined,
     outputs: [],
     ...('thresholds' in exported && { thresholds: [] }),

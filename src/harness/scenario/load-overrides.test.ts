@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LoadOverrides } from './load-overrides.ts';
+import { loadScript } from '../k6/testing/run-script.ts';
+import { type LoadOverrides, withChosenLoads } from './load-overrides.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 
 const workload = { kind: 'http', url: 'http://127.0.0.1:1/' };
@@ -52,4 +53,14 @@ test('chosen loads start at once, without the thresholds of the others', () => {
   expect(() => withOverrides(scenario, { loads: ['wrte'] })).toThrow(
     "--load names 'wrte', but there is no such load. The loads are read, write",
   );
+});
+
+test("a script's thresholds on a scenario that does not run are left out", async () => {
+  const scenario = await loadScript(`import 'k6';
+    const load = { executor: 'shared-iterations' };
+    export const options = { scenarios: { buy: load, browse: load },
+      thresholds: { 'iterations{scenario:buy}': ['count>0'], 'iterations{scenario:browse}': ['count>0'], iterations: ['count>0'] } };
+    export default () => {};`);
+  const { script } = withChosenLoads(scenario, ['buy']);
+  expect(script.thresholds.map(({ metric }) => metric)).toEqual(['iterations{scenario:buy}', 'iterations']);
 });

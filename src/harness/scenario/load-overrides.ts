@@ -49,6 +49,9 @@ export function withChosenLoads<T extends ScenarioData>(scenario: T, names: read
     (name !== 'knee' || saturation !== undefined) &&
     (tags.load === undefined || names.includes(tags.load)) &&
     workloads.some((each) => tags.operation === undefined || isFlow(each) || operationNames(each).includes(tags.operation));
+  const isOfOtherLoad = ([tag, value]: readonly [string, string]): boolean =>
+    tag === 'scenario' && all.includes(value) && !names.includes(value);
+  const { script } = scenario;
   const checkedKinds: readonly string[] = workloads.filter(isChecked).map(({ kind }) => kind);
   const checks = Object.entries(scenario.checks).filter(([, check]) =>
     check.kind === 'model' && check.workload !== undefined ? checkedKinds.includes(check.workload) : checkedKinds.length > 0,
@@ -63,6 +66,9 @@ export function withChosenLoads<T extends ScenarioData>(scenario: T, names: read
     warmupMs: Math.min(scenario.warmupMs, warmupLimitMs),
     loads: Object.fromEntries(shifted),
     thresholds: scenario.thresholds.filter(applies),
+    ...(script && {
+      script: { ...script, thresholds: script.thresholds.filter(({ series }) => !series.tags.some(isOfOtherLoad)) },
+    }),
     checks: Object.fromEntries(checks),
     saturation,
   };

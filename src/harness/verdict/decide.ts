@@ -3,7 +3,7 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import { classifyInvalid, hasNoSuccess, isAboutFailures, isUnmeasured, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
-import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
+import type { LoadResult, ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
@@ -15,7 +15,7 @@ import { judgeRecovery } from './recovery.ts';
 import { findRedirectedFlows } from './redirected-flows.ts';
 import { findStillSlow } from './still-slow.ts';
 import { neverSucceeded, tooManyFailures } from './subject-failures.ts';
-import { withScriptReasons } from './script-reasons.ts';
+import { outlastsTest, withScriptReasons } from './script-reasons.ts';
 
 /**
  * Returns the reasons that a result has recorded. Results of earlier releases have recorded no reasons, so their reasons are
@@ -99,7 +99,8 @@ function judgeLoads(scenario: ScenarioResult): Reason[] {
   const withoutSuccess = loadsWithoutSuccess(scenario);
   const isComplete = scenario.status === 'complete';
   return (scenario.loads ?? []).flatMap((load, at): Reason[] => {
-    if (withoutSuccess.includes(load)) return [{ kind: 'load-without-success', exitCode: EXIT.thresholds, load: at }];
+    if (withoutSuccess.includes(load))
+      return [{ kind: 'load-without-success', exitCode: isEndless(load, scenario) ? EXIT.passed : EXIT.thresholds, load: at }];
     const warning = { exitCode: EXIT.passed, load: at };
     return [
       ...(isComplete && load.cutOffInPause !== undefined ? [{ kind: 'cut-off', ...warning } as const] : []),
@@ -108,12 +109,17 @@ function judgeLoads(scenario: ScenarioResult): Reason[] {
   });
 }
 
+/** Whether a script that runs by itself has no successful iteration only because none has ended. Its requests are judged. */
+function isEndless(load: LoadResult, { script, subjects = [] }: ScenarioResult): boolean {
+  return script?.isAlone === true && outlastsTest(load, subjects);
+}
+
 /** Judges each subject (an operation, request or check). A subject gets at most one reason, the most specific that applies. */
 function judgeSubjects(scenario: ScenarioResult): Reason[] {
   // Do not judge an interrupted run: Ctrl-C may have stopped the members too, and caused failures.
   if (scenario.subjects === undefined || scenario.status === 'interrupted') return [];
   const limits = findLimits(scenario.thresholds);
-  const withoutSuccess = loadsWithoutSuccess(scenario).map(({ load }) => load);
+  const withoutSuccess = loadsWithoutSuccess(scenario).flatMap((load) => (isEndless(load, scenario) ? [] : load.load));
   const subjects = scenario.subjects.filter(({ load }) => !withoutSuccess.includes(load));
   // Users who hang send nothing in the phase `after`. A threshold on it then has no value, and must not hide the hang.
   const measured = scenario.thresholds.filter((result) => !isUnmeasured(result));
@@ -126,7 +132,7 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
     const operations = subjects.filter((each) => isOperation(each) && each.load === subject.load);
     // A load's only operation is not judged here, because the default thresholds already judge the whole load.
     const isWholeLoad = isOperation(subject) && operations.length === 1;
-    const never = isWholeLoad ? undefined : neverSucceeded(subject, limits);
+    const never = isWholeLoad ? undefined : neverSucceeded(subject, limits, scenario);
     if (never !== undefined && !isWarning(never)) return [never];
     // Do not judge this failure rate if another reason already reports the failures. Also skip a saturation test, which is meant
     // to overload the system.
@@ -144,7 +150,7 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
 
 function judgeThresholds(scenario: ScenarioResult): Reason[] {
   // If no operation succeeded, that is reported as its own reason. Missed thresholds on failures would only repeat it.
-  const isDown = hasNoSuccess(scenario);
+  const isDown = hasNoSuccess(scenario) && !scenario.loads?.some((load) => isEndless(load, scenario));
   return scenario.thresholds.flatMap((result, threshold): Reason[] => {
     if (result.passed || (isDown && isAboutFailures(result))) return [];
     return [

@@ -39,9 +39,9 @@ export function findLimits(
   });
 }
 
-/** A threshold of a k6 script replaces a default if it judges all requests or checks, or all those of one of its scenarios. */
+/** A threshold of a k6 script replaces a default if it judges all requests or checks, or those of one scenario or name. */
 function limitsOfScript(metric: string, threshold: string): Limit[] {
-  if (!/^\s*(http_req_failed|checks)\s*(\{\s*scenario\s*:[^,]*\})?\s*$/.test(metric)) return [];
+  if (!/^\s*(http_req_failed|checks)\s*(\{\s*(?:scenario|name|check)\s*:[^,]*\})?\s*$/.test(metric)) return [];
   return attempt(() => findLimits([{ metric, threshold }])) ?? [];
 }
 

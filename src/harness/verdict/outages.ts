@@ -22,7 +22,7 @@ import { wasBlockedDuring } from './lateness.ts';
 import { allowsAll, baselineLimit, isInsideOperation, isNamed, type Limit, limitsOn, withoutJudged } from './limits.ts';
 import { MIN_WAIT_MS, patienceMs } from './not-recovered.ts';
 import { canBeJudged, withoutConsequences } from './recovery-evidence.ts';
-import { allowedShare, MIN_FAILURES } from './subject-failures.ts';
+import { allowedShare, isCatchNoExcuse, MIN_FAILURES } from './subject-failures.ts';
 
 type Outage = ReasonOf<'stopped-working'>;
 
@@ -60,9 +60,9 @@ export function findOutages(scenario: ScenarioResult, load: LoadResult, limits: 
   if (stop?.exitCode === EXIT.thresholds) return [blame(stop)];
   const stops = all.flatMap((subject) => {
     const found = findStop(watch([subject], subject.silences), false);
-    return found === undefined
-      ? []
-      : [{ ...found, subject: identify(subject), ...(isCaught(subject) && { exitCode: EXIT.passed }) }];
+    if (found === undefined) return [];
+    const isExcused = isCaught(subject) && !isCatchNoExcuse(subject, found.silence.failures, scenario);
+    return [{ ...found, subject: identify(subject), ...(isExcused && { exitCode: EXIT.passed }) }];
   });
   const hang = scenario.faults.length === 0 ? findHang(whole, limits) : undefined;
   const certain = stops.filter(({ exitCode }) => exitCode !== EXIT.passed);

@@ -1,68 +1,51 @@
 import { expect, test } from 'vitest';
-import type { Reason } from '../result/parts/reasons.ts';
-import type { ScriptResult } from '../result/parts/script.ts';
-import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
+import { decide } from './decide.ts';
+import { defaultThresholds } from './default-thresholds.ts';
 import { judgeGeneratorsOfScript } from './lateness.ts';
-import { withScriptReasons } from './script-reasons.ts';
+import { withoutOutlasting, withScriptReasons } from './script-reasons.ts';
+import { countedScenario } from './testing/counted-scenario.ts';
 
-const OWN = { metric: 'checks', threshold: 'rate>0.5', script: { type: 'rate', contains: 'default' }, aborted: false } as const;
-const DEFAULT = { metric: 'operations_failed', threshold: 'rate<0.01', observed: 1, passed: false, aborted: false };
-const OF_RULES: Reason[] = [
-  { kind: 'threshold', exitCode: 99, threshold: 1 },
-  { kind: 'casualty', exitCode: 99, casualty: 0 },
-];
+const OWN = { metric: 'checks', threshold: 'rate>0.5', script: { type: 'rate', contains: 'default' }, aborted: false };
+const CASUALTY = { kind: 'casualty', exitCode: 99, casualty: 0 };
 
-test.each<[string, Partial<ScriptResult>, Partial<ThresholdResult>, string]>([
-  ['the default rules warn', {}, {}, 'threshold 0, casualty 0, only-thresholds 0'],
-  ["the script's threshold fails the run", {}, { passed: false }, 'threshold 99, threshold 0, casualty 0'],
-  [
-    'a threshold without samples warns',
-    {},
-    { observed: undefined },
-    'empty-threshold 0, threshold 0, casualty 0, only-thresholds 0',
-  ],
-  ['the default rules count if asked', { onlyThresholds: false }, {}, 'threshold 99, casualty 99'],
-  ['what is missing is the only reason', { stops: [{ kind: 'unsupported', message: '' }] }, {}, 'script-stopped 104'],
-  [
-    'a script can fail its test',
-    { onlyThresholds: false, stops: [{ kind: 'fail', message: '' }] },
-    {},
-    'script-stopped 99, threshold 99, casualty 99',
-  ],
-])('%s', (_name, script, own, expected) => {
-  const thresholds = [{ ...OWN, observed: 1, passed: true, ...own }, DEFAULT];
-  const scenario = { status: 'complete', thresholds, script: { onlyThresholds: true, stops: [], ...script } };
-  const reasons = withScriptReasons(OF_RULES, scenario as unknown as ScenarioResult);
+test.for([
+  ['the default rules count', [], { observed: 1 }, 'casualty 99'],
+  ['a threshold that may have no samples warns', [], {}, 'casualty 99, empty-threshold 0'],
+  ['what is missing is the only reason', ['unsupported'], { observed: 1 }, 'script-stopped 104'],
+  ['a script can fail its test', ['fail'], { observed: 1 }, 'script-stopped 99, casualty 99'],
+])('%s', ([, stops, own, expected]) => {
+  const script = { isAlone: true, stops: stops.map((kind) => ({ kind, message: '' })) };
+  const reasons = withScriptReasons([CASUALTY], { thresholds: [{ ...OWN, passed: true, ...own }], script });
   expect(reasons.map(({ kind, exitCode }) => `${kind} ${exitCode}`).join(', ')).toBe(expected);
 });
 
-const UNFINISHED = { loads: [{ ended: 4, failed: 4, dropped: 0 }], errors: [{ code: 'cut-off' }] };
-const NO_SUCCESS: Reason = { kind: 'load-without-success', exitCode: 99, load: 0 };
-const INVALID: Reason = { kind: 'invalid', exitCode: 96, invalid: 0 };
-const allFailed = (code: string) => ({ requests: [{ count: 4, failed: 4 }], stepFailures: [{ code }] });
-const SLOW = { ...OWN, script: { type: 'trend' }, observed: 9, passed: false };
-const LATE = { invalidKinds: ['lateness'], invalid: ['late'], lateness: ['late'], instrument: { lag: {}, eventLoopDelay: {} } };
+const ENDED = { kind: 'iteration', name: 'function', ok: 20 };
+const UNFINISHED = { kind: 'iteration', name: 'function', failed: 4, code: 'cut-off' };
+const WORKS = { kind: 'request', name: 'GET /a', ok: 20 };
+const request = (code, more) => ({ kind: 'request', name: 'GET /b', failed: 20, code, ...more });
 
-test.each<[string, Reason[], object, number[]]>([
-  [
-    'every iteration has thrown',
-    [NO_SUCCESS],
-    { ...UNFINISHED, errors: [{ code: 'TypeError' }], requests: [{ count: 4, failed: 0 }] },
-    [99],
-  ],
-  ['every request hangs', [NO_SUCCESS], { ...UNFINISHED, ...allFailed('cut-off') }, [99]],
-  ['working iterations outlast the test', [NO_SUCCESS], { ...UNFINISHED, requests: [{ count: 90, failed: 4 }] }, []],
-  ['no server listens', [], allFailed('ECONNREFUSED'), [99]],
-  ['the server responds with errors', [], allFailed('HTTP_500'), []],
-  ['the run is invalid', [INVALID], { invalid: ['the clocks differ'], invalidKinds: ['other'] }, [96]],
-  ['a blocked generator has spoiled a time', [INVALID], { ...LATE, thresholds: [SLOW] }, [96]],
-])('although only thresholds count: %s', (_name, given, fields, codes) => {
-  const scenario = { status: 'complete', thresholds: [], errors: [], script: { onlyThresholds: true, stops: [] }, ...fields };
-  const reasons = withScriptReasons(given, scenario as unknown as ScenarioResult);
-  expect(reasons.map(({ exitCode }) => exitCode).filter(Boolean)).toEqual(codes);
+test.for([
+  ['no server listens', [ENDED, request('ECONNREFUSED')], true],
+  ['the server responds with errors', [ENDED, request('HTTP_500')], true],
+  ['one of two requests never works', [ENDED, WORKS, request('HTTP_404')], true],
+  ['a check expects that status', [ENDED, request('HTTP_404', { isCaught: true }), { kind: 'check', ok: 20 }], false],
+  ['every check fails', [ENDED, WORKS, { kind: 'check', failed: 20 }], true],
+  ['every iteration throws', [{ ...UNFINISHED, code: 'TypeError' }, WORKS], true],
+  ['every request hangs', [UNFINISHED, request('cut-off', { failed: 4 })], true],
+  ['the second request hangs', [UNFINISHED, WORKS, request('cut-off', { failed: 4 })], true],
+  ['working iterations outlast the test', [UNFINISHED, WORKS], false],
+  ['they do so while a request never works', [UNFINISHED, WORKS, request('HTTP_500')], true],
+  ['the last iterations are cut off', [UNFINISHED, ENDED, WORKS], false],
+])('a script without thresholds, in which %s', ([, tries, fails]) => {
+  const counted = countedScenario({ tries });
+  const judged = withoutOutlasting(counted.loads, counted.subjects);
+  const thresholds = defaultThresholds({ ...judged, thresholds: [], saturatedLoad: undefined, isWhole: true });
+  const reasons = decide({ ...counted, thresholds, script: { isAlone: true, stops: [] } });
+  expect(Math.max(0, ...reasons.map(({ exitCode }) => exitCode))).toBe(fails ? 99 : 0);
 });
 
 test.each([true, false])('a late generator makes the run of a script invalid only if a time has failed: %s', (hasFailed) => {
-  const { invalid, lateness } = judgeGeneratorsOfScript(['it was blocked'], [{ ...SLOW, passed: !hasFailed } as ThresholdResult]);
+  const slow = { ...OWN, script: { type: 'trend' }, observed: 9, passed: !hasFailed };
+  const { invalid, lateness } = judgeGeneratorsOfScript(['it was blocked'], [slow]);
   expect([invalid.length, lateness.length]).toEqual([Number(hasFailed), 1]);
 });

@@ -92,11 +92,21 @@ describe('a subject that never succeeded', () => {
     expect(codes([flow, { ...buy, kind: 'check' }], { checks: 'rate>=0' })).toEqual([]);
   });
 
-  test.each(['request', 'step'] as const)('gives a warning if it is a %s whose errors the flow catches', (kind) => {
-    expect(judge([flow, { ...buy, kind, failed: 900, isCaught: true }])).toEqual([
+  test.each(['request', 'step'] as const)('gives a warning if it is a %s whose refusals the flow catches', (kind) => {
+    expect(judge([flow, { ...list, kind }, { ...buy, kind, code: 'HTTP_404', failed: 900, isCaught: true }])).toEqual([
       expect.stringMatching(
         /^0 .*`buy` never succeeded: 900 of 900 .*, and the flow caught the errors\. To fail the run, set a threshold on \w+_failed/,
       ),
+    ]);
+  });
+
+  test.for([
+    ['the server fails on it', 'HTTP_500', [{ ...list, kind: 'request' }]],
+    ['no request of the load works', 'HTTP_401', []],
+    ['no request of the load gets a response', 'deadline-exceeded', []],
+  ])('fails the run although the flow catches its errors, if %s', ([, code, others]) => {
+    expect(judge([flow, ...others, { ...buy, kind: 'request', code, isCaught: true }])).toEqual([
+      expect.stringMatching(/^99 .*`buy` never succeeded/),
     ]);
   });
 

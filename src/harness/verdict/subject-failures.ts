@@ -5,6 +5,8 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { ReasonOf } from '../result/parts/reasons.ts';
 import { CUT_OFF, identify, isDisturbed, type Period, type Subject, tally } from '../result/parts/subjects.ts';
+import { isServerFailure } from '../result/server-failures.ts';
+import type { ScenarioResult } from '../result/schema.ts';
 import { exceeds } from './chance.ts';
 import {
   allowsAll,
@@ -28,7 +30,11 @@ export const MIN_FAILURES = 5;
  * Reports a subject (an operation, request or check) that had no success. Only a threshold that names the subject, or that allows
  * every failure, switches this rule off. Failures during faults and their recovery give only a warning.
  */
-export function neverSucceeded(subject: Subject, limits: readonly Limit[]): ReasonOf<'never-succeeded'> | undefined {
+export function neverSucceeded(
+  subject: Subject,
+  limits: readonly Limit[],
+  scenario: Catching,
+): ReasonOf<'never-succeeded'> | undefined {
   // Skip connections. A lost connection is counted only as a failure, however long it worked, so it would seem never to have
   // succeeded.
   if (subject.kind === 'connection') return undefined;
@@ -41,9 +47,18 @@ export function neverSucceeded(subject: Subject, limits: readonly Limit[]): Reas
   if (succeeded > 0 || tally(unexcused).failed === 0) return undefined;
   const undisturbed = unexcused.filter((period) => !isDisturbed(period));
   const isCaught = isInsideOperation(subject) && periods.every(({ uncaught }) => uncaught === undefined);
+  const counted = isCatchNoExcuse(
+    subject,
+    undisturbed.flatMap(({ failures }) => failures),
+    scenario,
+  )
+    ? tally(undisturbed).failed
+    : countUncaught(subject, undisturbed);
+  // A script's check has judged the status, and may expect just that one.
+  if (isCaught && scenario.script !== undefined) return undefined;
   return {
     kind: 'never-succeeded',
-    exitCode: countUncaught(subject, undisturbed) >= MIN_FAILURES ? EXIT.thresholds : EXIT.passed,
+    exitCode: counted >= MIN_FAILURES ? EXIT.thresholds : EXIT.passed,
     subject: identify(subject),
     failed: tried,
     tried,
@@ -80,6 +95,22 @@ export function tooManyFailures(
  */
 export function withoutUnfinished(period: Period): Period {
   return { ...period, failures: period.failures.filter(({ code }) => code !== CUT_OFF) };
+}
+
+type Catching = Pick<ScenarioResult, 'subjects' | 'script'>;
+
+/**
+ * Whether a request that keeps failing fails the run although a flow catches its errors. A flow may expect a refusal or a timeout
+ * of one request, but not a broken server, and not that none of its requests works.
+ */
+export function isCatchNoExcuse(
+  { kind, load }: Subject,
+  failures: Period['failures'],
+  { subjects = [], script }: Catching,
+): boolean {
+  if (kind !== 'request' || script !== undefined) return false;
+  if (failures.some(({ code }) => isServerFailure(code))) return true;
+  return subjects.every((other) => other.load !== load || other.kind !== 'request' || tally(other.periods).succeeded === 0);
 }
 
 /** Counts the failures, but not those of requests and steps whose errors a flow caught. */

@@ -15,6 +15,7 @@ export type OwnKind = (typeof OWN_KINDS)[number];
 export type StreamKind = (typeof STREAM_KINDS)[number];
 /**
  * Kinds of samples that mark an uncaught error. The sample has the name of the request or step whose error failed the operation.
+ * Its value is 1, or -1 to take such a sample back.
  */
 export type UncaughtKind = 'uncaught-request' | 'uncaught-step';
 /** A sample of the kind 'script' belongs to a k6 script, and is named after its series. */

@@ -29,7 +29,7 @@ const EVERY_FOURTH_FAILS = `export const options = { vus: 50, duration: '1h', th
   export default () => http.get(__ENV.URL + (exec.scenario.iterationInTest % 4 === 0 ? '/broken' : '/sound'));
   export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify(metrics.http_req_failed.values) });`;
 
-test.for([{ flags: [], code: EXIT.passed }, ...nightly({ flags: ['--strict'], code: EXIT.thresholds })])(
+test.for([{ flags: [], code: EXIT.thresholds }, ...nightly({ flags: ['--strict'], code: EXIT.thresholds })])(
   "a request that never succeeds gives $code with the flags $flags, although the script's thresholds hold",
   async ({ flags, code }) => {
     const server = await openServer(({ line }, response) => response.writeHead(line === 'GET /broken' ? 500 : 200).end());

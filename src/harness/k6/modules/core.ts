@@ -33,6 +33,7 @@ export function runChecks(
   record: (name: string, result: unknown) => boolean,
 ): unknown {
   user.requireRunning('check');
+  user.statuses.beginCheck();
   if (typeof conditions !== 'object' || conditions === null)
     throw new TypeError("the second argument of check must be an object such as { 'is 200': (r) => r.status === 200 }");
   return checkFrom(0, true, { value, record, conditions: conditions as Checking['conditions'], names: Object.keys(conditions) });

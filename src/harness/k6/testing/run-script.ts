@@ -73,10 +73,12 @@ export async function runScript(
   const recorder = new Recorder(() => 'baseline', 0, [], undefined, undefined, undefined, script);
   const requests: string[] = [];
   const checks: Record<string, number[]> = {};
+  let uncaught = 0;
   const measures: Measures = {
     request: (_load, name, _startMs, _endMs, answer) => requests.push(`${name}: ${answer.outcome === 'ok' ? 'ok' : answer.code}`),
     sample(load, kind, name, value) {
       if (kind === 'script') recorder.sampled({ load, kind, name, value, atMs: 0 });
+      if (kind === 'uncaught-request') uncaught += value;
       if (kind === 'check') (checks[name] ??= []).push(value);
     },
   };
@@ -101,7 +103,7 @@ export async function runScript(
     await Promise.all(Array.from({ length: users }, (_, user) => runUser(user)));
   }
   await runHook('teardown');
-  const test = { durationMs: 2_000, onlyThresholds: script.onlyThresholds };
+  const test = { durationMs: 2_000, isAlone: script.isAlone };
   const runningTime = () => test.durationMs;
   const thresholds = evaluateThresholds(allThresholds(scenario), recorder, runningTime, { faults: [], test });
   const crossed = new LiveThresholds(script.thresholds, recorder).crossed(test.durationMs, runningTime);
@@ -109,6 +111,7 @@ export async function runScript(
     scenario,
     requests,
     checks,
+    uncaught,
     failedChecks: Object.keys(checks).filter((name) => checks[name]?.includes(0)),
     errors: answers.flatMap((answer) => (answer.outcome === 'ok' ? [] : [answer.message])),
     steps: answers.flatMap(({ steps = [] }) => steps.map(({ name }) => name)),

@@ -51,7 +51,7 @@ export interface Listener {
   /** Called when a step or a request inside an operation has ended. */
   stepEnded?(step: Ended): void;
   /** Called when the error of a step or request has failed its operation. */
-  uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
+  uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs' | 'value'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
   /** Called for a sample of a script's metric that the run makes itself, such as `vus`. */
   sampledForScript?(metric: string, value: number, tags: Tags): void;

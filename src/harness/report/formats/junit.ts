@@ -68,15 +68,16 @@ function runSuite(run: Run): Suite {
 function scenarioSuite(scenario: ScenarioResult): Suite {
   const { name, status, statusReason, invalid, startedAt, durationMs, seed } = scenario;
   const reasons = reasonsFor(scenario);
-  // If only the thresholds of a k6 script count, what else went wrong is a warning, and must not turn a CI job red.
+  // In older results, only the thresholds of a k6 script may count. What else went wrong is a warning, and must not turn a CI job red.
   const onlyWarns = scenario.script?.onlyThresholds === true;
   const judged = [
     ...(scenario.loads ?? []).map((load, at): Case => {
-      const outcome = reasons.some((each) => each.kind === 'load-without-success' && each.load === at) ? 'failure' : 'passed';
+      const reason = reasons.find((each) => each.kind === 'load-without-success' && each.load === at);
+      const outcome = reason === undefined ? 'passed' : 'failure';
       const words = outcome === 'failure' ? noSuccessWords(load, scenario) : `${load.ok} of ${load.ended} operations succeeded`;
       return {
         name: `${nameLoad(load.load)} has successes`,
-        outcome: onlyWarns && outcome === 'failure' ? 'skipped' : outcome,
+        outcome: reason !== undefined && isWarning(reason) ? 'skipped' : outcome,
         lines: [words],
       };
     }),
@@ -177,7 +178,15 @@ function thresholdCase(result: ThresholdResult): Case {
   const value = observed === undefined ? 'nothing was measured' : `observed ${observedText(result)}`;
   return {
     name: `threshold ${metric} ${threshold}`,
-    outcome: passed ? 'passed' : onlyWarns === true ? 'skipped' : undecided === true ? 'error' : 'failure',
+    outcome: passed
+      ? result.unsampled === true
+        ? 'skipped'
+        : 'passed'
+      : onlyWarns === true
+        ? 'skipped'
+        : undecided === true
+          ? 'error'
+          : 'failure',
     lines: [undecided === true ? `undecided: ${value}` : value, thresholdNote(result)],
   };
 }

@@ -17,7 +17,7 @@ function runWith(after: Tries): Run {
     { kind: 'iteration', in: AFTER, ok: 50 },
     { kind: 'request', name: NAME, ok: 50 },
     { kind: 'request', name: NAME, in: AFTER, isCaught: true, ...after },
-    { kind: 'request', name: 'favicon', failed: 50, isCaught: true },
+    { kind: 'request', name: 'favicon', code: 'HTTP_404', failed: 50, isCaught: true },
   ];
   const run = { ...sampleRun(), microbenchmarks: [], scenarios: [countedScenario({ tries, faults: [CRASH] })] };
   return { ...run, exit: exitOf(run) };

@@ -25,7 +25,7 @@ export const reason = z.discriminatedUnion('kind', [
       threshold: indexInto('thresholds'),
     })
     .describe(
-      'low-percentile is a warning of a percentile such as p(0.95). held-without-warm-up is a warning of a threshold that the warm-up would break',
+      'low-percentile is about a percentile such as p(0.95), and a warning if the threshold failed. held-without-warm-up is a warning of a threshold that the warm-up would break',
     ),
   z
     .strictObject({
@@ -44,7 +44,7 @@ export const reason = z.discriminatedUnion('kind', [
       ...counted,
       isCaught: z.literal(true).optional().describe("The flow caught the subject's errors"),
     })
-    .describe('A warning if the errors were caught, or the subject was tried too rarely'),
+    .describe('A warning if the errors were caught refusals, or the subject was tried too rarely'),
   z.strictObject({ kind: z.literal('too-many-failures'), ...counted, allowed: z.number().describe('A share from 0 to 1') }),
   z
     .strictObject({
@@ -98,8 +98,10 @@ export const reason = z.discriminatedUnion('kind', [
     .describe('A warning: a threshold of a k6 script has passed without any sample'),
   z
     .strictObject({ kind: z.literal('only-thresholds'), exitCode })
-    .describe('A warning: other warnings would have failed the run, but the thresholds of a k6 script decide'),
-  z.strictObject({ kind: z.literal('no-response'), exitCode }).describe('No request of a k6 script got a response'),
+    .describe('Only in older results: other warnings would have failed the run, but the thresholds of a k6 script decided'),
+  z
+    .strictObject({ kind: z.literal('no-response'), exitCode })
+    .describe('Only in older results: no request of a k6 script got a response'),
   z.strictObject({ kind: z.literal('late-generator'), exitCode }).describe('A warning. `lateness` has the details'),
   z
     .strictObject({ kind: z.enum(['failed', 'aborted', 'slower']), exitCode })

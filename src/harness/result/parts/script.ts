@@ -22,9 +22,11 @@ const scriptMetric = z.strictObject({
 export type ScriptMetric = z.infer<typeof scriptMetric>;
 
 export const scriptResult = z.strictObject({
+  isAlone: z.boolean().optional().describe('Whether the script ran without a scenario or a system. Absent in older results'),
   onlyThresholds: z
     .boolean()
-    .describe("Whether the script's thresholds alone decide the exit code. Other reasons are then warnings"),
+    .optional()
+    .describe("Only in older results: whether the script's thresholds alone decided the exit code"),
   stops: z
     .array(z.strictObject({ kind: z.enum(['abort', 'fail', 'unsupported']), message: z.string() }))
     .describe('Calls of `exec.test.abort` and `exec.test.fail`, and what the script used and Windtunnel lacks'),

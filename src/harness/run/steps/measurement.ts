@@ -354,16 +354,14 @@ class Measurement {
     const dropped = droppedProblems(scenario, this.#recorder);
     const limited = limitedLoads(load.generators, scenario, this.#recorder.measured());
     // A late generator starts many operations at once, and may drop arrivals for that reason alone.
-    // In k6, only a threshold on dropped_iterations fails a test for them, so a script that runs by itself gets a warning too.
-    const onlyWarns = scenario.script?.onlyThresholds === true;
-    const droppedLate = late.length > 0 || onlyWarns ? dropped : [];
+    const droppedLate = late.length > 0 ? dropped : [];
     const unfinished = this.#recordUnfinished(load.durationMs);
     return {
       originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
       durationMs: load.durationMs,
       metricsPath: this.#metrics.path,
-      notes: [...this.#metrics.notes, ...(onlyWarns ? unfinished : [])],
+      notes: this.#metrics.notes,
       finalReads: load.finalReads,
       loadSummaries: load.loads,
       aborted: this.#crossed.signal.aborted,
@@ -389,11 +387,7 @@ class Measurement {
         // Checkers judge the operations that were sent, however many those are.
         hasUnsent: droppedLate.length > 0 && !Object.values(scenario.loads).every(({ workload }) => isChecked(workload)),
       },
-      invalid: [
-        ...(droppedLate.length > 0 ? [] : dropped),
-        ...(onlyWarns ? [] : unfinished),
-        ...this.#problems({ faults, skipped }),
-      ],
+      invalid: [...(droppedLate.length > 0 ? [] : dropped), ...unfinished, ...this.#problems({ faults, skipped })],
       unproven: faults.filter(({ proof }) => !proof.proven && !this.#stop.aborted).map(describeUnproven),
     };
   }

@@ -60,7 +60,7 @@ export async function scenarioOfScript(path: string): Promise<ScriptScenario> {
   };
   return {
     exported: withScript(scenario, loaded),
-    script: { ...loaded.valid, files: [...loaded.files.paths], onlyThresholds: true },
+    script: { ...loaded.valid, files: [...loaded.files.paths], isAlone: true },
     loaded,
   };
 }
@@ -87,7 +87,7 @@ export async function expandScript(scenario: Scenario, module: string, origin: s
   const twice = loaded.loads.find(({ name }) => name in loads);
   if (twice !== undefined) throw new ScenarioError([`${origin}: loads.${twice.name} is also a scenario of ${file}; rename one`]);
   const exported = withScript({ warmup: '0s', ...scenario, loads }, loaded);
-  return { exported, script: { ...loaded.valid, files: [...loaded.files.paths], onlyThresholds: false }, loaded };
+  return { exported, script: { ...loaded.valid, files: [...loaded.files.paths], isAlone: false }, loaded };
 }
 
 /** Adds a script to a scenario. The scenario's own options take precedence. */

@@ -123,7 +123,7 @@ function record(recorder: SubjectRecorder, tries: Tries): number {
     else if (isOperation({ kind })) recorder.ended(ended);
     else recorder.stepEnded(ended);
     if (at < failed && (kind === 'request' || kind === 'step') && tries.isCaught !== true)
-      recorder.uncaught({ load, name, atMs }, kind === 'request');
+      recorder.uncaught({ load, name, atMs, value: 1 }, kind === 'request');
   }
   return atMs;
 }

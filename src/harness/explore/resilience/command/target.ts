@@ -42,7 +42,7 @@ export async function loadTarget(
   const origin = order.inputs.kind === 'scenarios' ? order.inputs.names.join() : valid.name;
   rememberScenarioSecrets(valid);
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);
-  if (valid.script?.onlyThresholds === true)
+  if (valid.script?.isAlone === true)
     throw new ScenarioError([
       `${origin} is a k6 script, which starts no system: use npx --no-install windtunnel resilience compose.yaml --script ${origin}, or a scenario with k6Script()`,
     ]);

@@ -167,6 +167,7 @@ export class ScriptCall {
     user.record('grpc_req_duration', endMs - beganMs, tags);
     user.record('data_sent', exchange.bytesSent ?? 0, tags);
     user.record('data_received', exchange.bytesReceived ?? 0, tags);
+    if (code !== undefined) user.statuses.watch(response, { name, code });
     return response;
   }
 }

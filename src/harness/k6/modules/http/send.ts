@@ -92,7 +92,11 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     const cookies = hop.headers['set-cookie'];
     if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
     const next = isFollowed ? redirected(request, url, hop, shared.sites) : undefined;
-    if (next === undefined) return withOwnProperties(response);
+    if (next === undefined) {
+      if (answer.outcome !== 'ok' && answer.code === `HTTP_${hop.status}`)
+        user.statuses.watch(response, { name, code: answer.code });
+      return withOwnProperties(response);
+    }
     request = next;
   }
 }

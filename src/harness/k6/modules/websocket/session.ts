@@ -13,6 +13,7 @@ import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import { withUserAgent } from '../../../workloads/http/user-agent.ts';
 import type { Answer } from '../../../workloads/operation.ts';
 import { plainMessage } from '../../../workloads/tls.ts';
+import { WS_CLOSED } from '../../../workloads/websocket/options.ts';
 import type { Tags } from '../../series.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
 import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
@@ -142,10 +143,18 @@ export class WebSocketSession {
     const [code, reason] = await new Promise<[number, Buffer]>((resolve) => socket.once('close', (...args) => resolve(args)));
     this.#endSession();
     const isOrderly = this.#ownCloseCode !== undefined || ORDERLY_CLOSES.includes(code);
-    if (!isOrderly && this.#open.isListening)
-      this.#user.note(`a WebSocket to ${this.#url.host} broke, with the close code ${code}; the server's log may say why`);
+    if (!isOrderly && this.#open.isListening) this.#countBreak(code);
     if (!isOrderly) void listener.error(response.error || `websocket: close ${code} ${reason.toString()}`.trim());
     await listener.close(this.#ownCloseCode ?? code, reason.toString());
+  }
+
+  /** The handshake has succeeded, so the break is a second, failed request of the same name. */
+  #countBreak(closeCode: number): void {
+    const [user, host] = [this.#user, this.#host];
+    if (user.isOver(host)) return;
+    const message = `the connection broke, with the close code ${closeCode}; the server's log may say why`;
+    const name = this.#request.name ?? nameWebSocket(this.#url);
+    user.countRequest(host, name, this.#startMs, host.clock.now(), { outcome: 'info', code: WS_CLOSED, message, exchange: {} });
   }
 
   #readResponse({ statusCode = 0, headers, socket }: IncomingMessage): void {

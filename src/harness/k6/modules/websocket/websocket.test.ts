@@ -50,9 +50,9 @@ test('k6/ws reports a refusal, a broken connection and an error of a listener', 
   expect(run).toMatchObject({
     errors: ['wrong'],
     seen: ['400', 'websocket: close 1006'],
-    notes: [expect.stringContaining('broke')],
   });
   expect(run.requests[0]).toBe('WS /chat/none: HTTP_400');
+  expect(run.requests.filter((line) => line.endsWith('WS_CLOSED'))).toHaveLength(1);
 });
 
 test('k6/websockets has no event before the function has returned, and the iteration waits for the end', async () => {

@@ -69,9 +69,9 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
         (tags.load ?? name) === name &&
         (tags.outcome ?? 'ok') === 'ok',
     );
-    if (isCounted) return [];
-    // A script cannot have that threshold.
-    const advice = scenario.script ? '' : `; a threshold on the count of operations{load:${name}} allows fewer`;
+    if (isCounted || hasThresholdOn(scenario.script, 'dropped_iterations')) return [];
+    const metric = scenario.script ? 'dropped_iterations' : `the count of operations{load:${name}}`;
+    const advice = `; a threshold on ${metric} allows fewer`;
     return [
       `${made} of ${wanted} iterations of ${theLoad(name, scenario)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time (--duration) or more virtual users${advice}`,
     ];
@@ -82,14 +82,19 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
  * Whether a threshold or a saturation test judges the drops of this load and phase. A threshold on any phase except the warm-up
  * also covers the drops in all other phases except the baseline.
  */
-function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase: Phase): boolean {
+function isJudged({ thresholds, saturation, script }: ValidScenario, load: string, phase: Phase): boolean {
   const covers = (judged: Phase = phase) => judged === phase || (judged !== 'warmup' && phase !== 'baseline');
   return (
     saturation?.load === load ||
+    hasThresholdOn(script, 'dropped_iterations') ||
     thresholds.some(
       ({ selector: { name, tags } }) => name === 'dropped_iterations' && (tags.load ?? load) === load && covers(tags.phase),
     )
   );
+}
+
+function hasThresholdOn(script: ValidScenario['script'], metric: string): boolean {
+  return script?.thresholds.some(({ series }) => series.metric === metric) === true;
 }
 
 /** If the median response time is more than this many times the shortest one, operations are assumed to wait in a queue. */

@@ -95,9 +95,11 @@ export class SubjectRecorder implements Listener {
     this.#count(findOrAdd(this.#checks, load, name, 'check'), atMs, attempt);
   }
 
-  uncaught({ load, name, atMs }: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void {
+  uncaught({ load, name, atMs, value }: Pick<Sample, 'load' | 'name' | 'atMs' | 'value'>, isRequest: boolean): void {
     const period = this.#periodOf(findOrAdd(this.#parts, load, name, isRequest ? 'request' : 'step'), atMs, atMs);
-    period.uncaught = (period.uncaught ?? 0) + 1;
+    const uncaught = (period.uncaught ?? 0) + value;
+    if (uncaught > 0) period.uncaught = uncaught;
+    else delete period.uncaught;
   }
 
   subjects(): Subject[] {

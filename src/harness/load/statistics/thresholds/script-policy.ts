@@ -6,7 +6,8 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isTime, metricNameOf } from '../../../result/metric-names.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
-import { OUTSIDE_LOADS, type ScriptThreshold, type Series } from '../../../k6/valid-script.ts';
+import { BUILT_IN_METRICS } from '../../../k6/series.ts';
+import { OUTSIDE_LOADS, SAMPLE_PREFIX, type ScriptThreshold, type Series } from '../../../k6/valid-script.ts';
 import { type Aggregation, holds } from '../../../options/threshold-expression.ts';
 import { aggregate } from '../distributions/aggregate.ts';
 import { asRequests } from '../figures/flow-figures.ts';
@@ -17,8 +18,8 @@ import { type SampleCell, totalOf, valuesOf } from '../requests/sample-recorder.
 export interface ScriptTest {
   /** The time by which the rate of a counter is divided. */
   readonly durationMs: number;
-  /** Whether a threshold may pass without any sample. Default false. */
-  readonly onlyThresholds?: boolean | undefined;
+  /** Whether some thresholds may pass without any sample. Default false. */
+  readonly isAlone?: boolean | undefined;
 }
 
 export function cellsOfSeries({ name }: Series, measurements: Measurements): SampleCell[] {
@@ -65,11 +66,31 @@ export function applyScriptPolicy(
     // A threshold that has ended the run stays failed, whatever the last requests have added.
     return { ...base, ...(note !== undefined && { note }), passed: result.passed && !result.aborted };
   }
-  if (type === 'counter') return { ...base, observed: 0, passed: holds(0, expression) };
-  // k6 judges an empty trend or gauge as 0, and skips an empty rate. One that passes gets a warning instead of the note.
+  const meant = findMeantTag(series, measurements);
+  if (meant !== undefined)
+    return { ...base, note: `no sample has these tags; did you mean ${meant}?`, undecided: true, passed: false };
+  if (type === 'counter') return { ...base, observed: 0, unsampled: true, passed: holds(0, expression) };
+  if (test?.isAlone === true && mayBeEmpty(series, expression)) return { ...base, unsampled: true, passed: true };
+  // k6 judges an empty trend or gauge as 0, and skips an empty rate.
   const passesInK6 = type === 'rate' || holds(0, expression);
-  if (passesInK6 && test?.onlyThresholds === true) return { ...base, passed: true };
   return { ...base, note: 'no sample has this metric and these tags', ...(passesInK6 && { undecided: true }), passed: false };
+}
+
+/**
+ * Whether a sound run may leave the series empty. Scripts add to a rate of their own only when something fails, and write limits
+ * such as max>=0 only to get a line in the summary.
+ */
+function mayBeEmpty({ type, metric }: Series, expression: ScriptThreshold['expression']): boolean {
+  if (!holds(0, expression)) return false;
+  return (type === 'rate' && !BUILT_IN_METRICS.has(metric)) || holds(type === 'rate' ? 1 : Infinity, expression);
+}
+
+function findMeantTag({ name }: Series, { samples }: Measurements): string | undefined {
+  const prefix = `${SAMPLE_PREFIX.meant}${name}\n`;
+  return samples
+    ?.cells()
+    .find((cell) => cell.kind === 'script' && cell.name.startsWith(prefix))
+    ?.name.slice(prefix.length);
 }
 
 /** Says why a series differs from the tables of the same run. */

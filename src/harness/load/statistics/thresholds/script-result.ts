@@ -38,8 +38,8 @@ export function scriptResultOf(
   thresholds: readonly ThresholdResult[],
   durationMs: number,
 ): ScriptResult {
-  const { onlyThresholds, summaryStats } = script;
-  const result = { onlyThresholds, stops: stopsOf(measurements) };
+  const { isAlone, summaryStats } = script;
+  const result = { isAlone, stops: stopsOf(measurements) };
   if (summaryStats === undefined) return result;
   const metrics = script.series.flatMap((series): [string, ScriptMetric][] => {
     const { name, type, contains } = series;

@@ -1,5 +1,6 @@
 // The failures and warnings that a reader must know before the figures of a scenario.
 
+import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { loadsWithoutSuccess } from '../../../result/evidence.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { warnOfEmptyLists } from '../causes/data-growth.ts';
@@ -50,14 +51,18 @@ export function scenarioAlarms(scenario: ScenarioResult): Alarm[] {
 }
 
 function failedLoads(scenario: ScenarioResult): Alarm[] {
-  // If only the thresholds of a k6 script count, a warning says the same.
-  if (scenario.script?.onlyThresholds === true) return [];
-  return loadsWithoutSuccess(scenario).map((silent) => ({
-    kind: 'alarm',
-    label: 'FAILED',
-    text: noSuccessWords(silent, scenario),
-    below: [paragraph(quote(mostFrequentFailure(scenario, silent.load) ?? ''), { indent: 4 })],
-  }));
+  // A load of a k6 script may only get a warning, which says the same.
+  const warned = reasonsFor(scenario).flatMap((reason) =>
+    reason.kind === 'load-without-success' && isWarning(reason) ? [scenario.loads?.[reason.load]] : [],
+  );
+  return loadsWithoutSuccess(scenario)
+    .filter((load) => !warned.includes(load))
+    .map((silent) => ({
+      kind: 'alarm',
+      label: 'FAILED',
+      text: noSuccessWords(silent, scenario),
+      below: [paragraph(quote(mostFrequentFailure(scenario, silent.load) ?? ''), { indent: 4 })],
+    }));
 }
 
 function earlyEnd({ status, statusReason = '' }: ScenarioResult): Alarm[] {

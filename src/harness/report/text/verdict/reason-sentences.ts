@@ -82,7 +82,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'no-response':
       return "no request got a response, so nothing was measured: check the script's addresses, and that the server runs";
     case 'only-thresholds':
-      return "as in k6, only the script's thresholds decide the exit code; with --strict, Windtunnel's default rules above fail the run too";
+      return "only the script's thresholds have decided the exit code of this run";
     case 'late-generator':
       return `the times and rates of this run are unreliable: ${scenario.lateness?.[0]}`;
     case 'failed':

@@ -11,13 +11,13 @@ const limit = ({ aggregation = p(99), operator = '<', limit = 9 }) => ({
 });
 const own = ({ name = 'request_time', phase, ...more } = {}) => ({
   name: 'shop',
-  script: { onlyThresholds: true },
+  script: { isAlone: true },
   thresholds: [{ ...limit(more), selector: { name, tags: { phase } } }],
 });
-const ofScript = ({ contains = 'time', tags = [], onlyThresholds, ...more }) => ({
+const ofScript = ({ contains = 'time', tags = [], isAlone, ...more }) => ({
   name: 'shop',
   thresholds: [],
-  script: { onlyThresholds, thresholds: [{ ...limit(more), series: { type: 'trend', contains, tags } }] },
+  script: { isAlone, thresholds: [{ ...limit(more), series: { type: 'trend', contains, tags } }] },
 });
 
 test.for([
@@ -32,9 +32,9 @@ test.for([
   ]);
 });
 
-test.for([true, undefined])("a script's trend may have a lower limit, and may be empty: %s", (onlyThresholds) => {
-  const [{ rule, mayBeEmpty }] = thresholdFigures(ofScript({ contains: 'default', operator: '>=', onlyThresholds }), true);
-  expect([rule, mayBeEmpty]).toEqual([{ ...TAIL, measure: 'time', unit: 'per operation', better: 'higher' }, onlyThresholds]);
+test.for([true, undefined])("a script's trend may have a lower limit, and may be empty: %s", (isAlone) => {
+  const [{ rule, mayBeEmpty }] = thresholdFigures(ofScript({ contains: 'default', operator: '>=', isAlone }), true);
+  expect([rule, mayBeEmpty]).toEqual([{ ...TAIL, measure: 'time', unit: 'per operation', better: 'higher' }, isAlone]);
 });
 
 const NO_LIMIT = 'it sets no limit that a slowdown could cross';

@@ -29,7 +29,7 @@ export function thresholdFigures(scenario: ValidScenario, hasTurns: boolean, rou
       name,
       about: { topic: 'threshold', name },
       rule: { ...(isTail ? TAIL : MEDIAN), ...unit, measure: 'time', better: operator.startsWith('<') ? 'lower' : 'higher' },
-      ...('series' in threshold && scenario.script?.onlyThresholds === true && { mayBeEmpty: true }),
+      ...('series' in threshold && scenario.script?.isAlone === true && { mayBeEmpty: true }),
       ...measure(threshold, hasTurns, round),
     };
   });
