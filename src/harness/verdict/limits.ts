@@ -10,7 +10,10 @@ import { parseExpression, parseMetric, type Threshold } from '../scenario/thresh
 import { holds } from '../options/threshold-expression.ts';
 
 /** A threshold that limits failures. */
-export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'>;
+export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'> & {
+  /** Whether it is a k6 script's, and so counts only what k6 calls a failure. */
+  readonly isOfScript?: true;
+};
 
 /** Share of failures that an operation, request or check may have if no threshold selects it. */
 export const DEFAULT_SHARE = 0.01;
@@ -42,7 +45,7 @@ export function findLimits(
 /** A threshold of a k6 script replaces a default if it judges all requests or checks, or those of one scenario or name. */
 function limitsOfScript(metric: string, threshold: string): Limit[] {
   if (!/^\s*(http_req_failed|checks)\s*(\{\s*(?:scenario|name|check)\s*:[^,]*\})?\s*$/.test(metric)) return [];
-  return attempt(() => findLimits([{ metric, threshold }])) ?? [];
+  return attempt(() => findLimits([{ metric, threshold }]))?.map((limit) => ({ ...limit, isOfScript: true })) ?? [];
 }
 
 /** Returns the limits that count failures of the subject (an operation, request or check), in any phase. */

@@ -44,6 +44,16 @@ test.for([
   expect(Math.max(0, ...reasons.map(({ exitCode }) => exitCode))).toBe(fails ? 99 : 0);
 });
 
+test.for([
+  ['HTTP_500', 'rate<0.3', []],
+  ['GRAPHQL_ERROR', 'rate<0.01', ['too-many-failures']],
+  ['GRAPHQL_ERROR', 'rate<=1', []],
+])('a fifth of the requests with %s, beside http_req_failed %s, gives %j', ([code, threshold, kinds]) => {
+  const counted = countedScenario({ tries: [ENDED, request(code, { ok: 80 })] });
+  const thresholds = [{ ...OWN, metric: 'http_req_failed', threshold, observed: 0, passed: true }];
+  expect(decide({ ...counted, thresholds, script: { isAlone: true, stops: [] } }).map(({ kind }) => kind)).toEqual(kinds);
+});
+
 test.each([true, false])('a late generator makes the run of a script invalid only if a time has failed: %s', (hasFailed) => {
   const slow = { ...OWN, script: { type: 'trend' }, observed: 9, passed: !hasFailed };
   const { invalid, lateness } = judgeGeneratorsOfScript(['it was blocked'], [slow]);

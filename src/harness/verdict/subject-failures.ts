@@ -82,7 +82,8 @@ export function tooManyFailures(
     ? operations.filter(({ kind }) => kind === 'iteration' || operations.length === 1)
     : [];
   const own = [subject, ...owners].flatMap((each) => limitsOn(each, limits));
-  const periods = leftToDefaults(subject.periods, own).map(withoutUnfinished);
+  const isOnlyByK6 = subject.kind === 'request' && own.length > 0 && own.every((limit) => limit.isOfScript && !allowsAll(limit));
+  const periods = isOnlyByK6 ? subject.periods.map(unseenByK6) : leftToDefaults(subject.periods, own).map(withoutUnfinished);
   const allowed = allowedShare(baselineLimit(own));
   const counts = { failed: countUncaught(subject, periods), tried: tally(periods).tried };
   if (!exceeds(counts, allowed)) return undefined;
@@ -95,6 +96,13 @@ export function tooManyFailures(
  */
 export function withoutUnfinished(period: Period): Period {
   return { ...period, failures: period.failures.filter(({ code }) => code !== CUT_OFF) };
+}
+
+/** The failures that follow a successful status, so that `http_req_failed` does not count them. */
+const AFTER_STATUS = /^(?:GRAPHQL_ERROR|STREAM_ERROR|TRUNCATED_STREAM|UNEXPECTED_REDIRECT|WS_CLOSED)$/;
+
+function unseenByK6(period: Period): Period {
+  return { ...period, failures: period.failures.filter(({ code }) => AFTER_STATUS.test(code)) };
 }
 
 type Catching = Pick<ScenarioResult, 'subjects' | 'script'>;

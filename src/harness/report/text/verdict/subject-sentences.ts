@@ -158,7 +158,7 @@ function countFailures(
 function allowance(subject: SubjectId, scenario: ScenarioResult): string {
   const { kind, load, name } = subject;
   if (scenario.script?.isAlone === true && kind !== 'iteration')
-    return kind === 'check' ? "checks: ['rate>=0']" : "http_req_failed: ['rate<=1'], or accept the status in a check";
+    return kind === 'check' ? "checks: ['rate>=0']" : "http_req_failed: ['rate<=1']";
   // Put the name in a tag only if that is safe. A tag cannot hold commas or braces, and quotes or backslashes would break the
   // quoting of the suggested threshold.
   const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}'`\\]/.test(name);
