@@ -1,6 +1,6 @@
 // A server for all checked workloads. It can be sound but awkward, and it can have a planted bug.
 
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { sleep, systemClock } from '../../../runtime/clock.ts';
 import type { TransactionStep } from '../../workloads/checked/transactions-client.ts';
@@ -18,10 +18,11 @@ export type Habit = (typeof HABITS)[number];
 
 /**
  * `forgets`: some changes are acknowledged and not applied.
+ * `keeps-nothing`: all changes but the opening of accounts are acknowledged and not applied.
  * `stale`: reads see the data from before the last change.
  * `misleads`: some calls are applied, and get the status 429.
  */
-export type Bug = 'forgets' | 'stale' | 'misleads';
+export type Bug = 'forgets' | 'keeps-nothing' | 'stale' | 'misleads';
 
 /** Longer than the second of silence after which a reader of a log seems to be at the end. */
 const DELAY_MS = 1_500;
@@ -105,6 +106,7 @@ class Store {
     const isHidden = f === 'take' && (shown?.state as unknown[] | undefined)?.includes(result) !== true;
     if (isHidden || after === held) return { result: isHidden ? null : result, isUnlucky: false };
     if (f === 'open') return this.#keep(object, after, -Infinity, result);
+    if (this.#bug === 'keeps-nothing') return { result, isUnlucky: false };
     const count = (this.#changes.get(`${object} ${f}`) ?? 0) + 1;
     this.#changes.set(`${object} ${f}`, count);
     if (this.#bug === 'forgets' && count % FORGETS_EVERY === 0 && f !== 'release') return { result, isUnlucky: false };
@@ -117,8 +119,12 @@ class Store {
   }
 }
 
-/** GET /session and GET /reader start a session and a reader of the log. POST /call takes a `Request`. */
 export function calibrationServer(habit: Habit, bug?: Bug): Promise<TestServer> {
+  return httpServer(calibrationListener(habit, bug));
+}
+
+/** GET /session and GET /reader start a session and a reader of the log. POST /call takes a `Request`. */
+export function calibrationListener(habit: Habit, bug?: Bug): RequestListener {
   const store = new Store(habit, bug);
   let sessions = 0;
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -138,5 +144,5 @@ export function calibrationServer(habit: Habit, bug?: Bug): Promise<TestServer> 
     if (isUnlucky && bug === 'misleads') response.statusCode = 429;
     response.end(JSON.stringify(result ?? null));
   };
-  return httpServer((request, response) => void respond(request, response).catch(() => response.destroy()));
+  return (request, response) => void respond(request, response).catch(() => response.destroy());
 }
