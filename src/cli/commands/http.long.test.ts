@@ -40,7 +40,7 @@ async function windtunnel(
   return { code, out: running.out(), err: running.err(), scenario };
 }
 
-test('-n sends exactly so many requests, all of them count, and with -L it says that they ended on a login page', async () => {
+test('-n sends exactly so many requests, all of them count, and with -L it fails if they end on a login page', async () => {
   let count = 0;
   const url = await serve((request, response) => {
     if (request.url?.startsWith('/login')) return void response.end('<form>');
@@ -48,12 +48,16 @@ test('-n sends exactly so many requests, all of them count, and with -L it says 
     response.writeHead(302, { location: '/login?state=k3j4h5g6f7d8' }).end();
   });
   const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '-n', '200', '-c', '5', '--timeout', '1m');
-  expect(code, out + err).toBe(0);
+  expect(code, out + err).toBe(99);
   expect(count).toBe(200);
   expect(scenario.totals).toMatchObject({ ok: 200, fail: 0 });
   expect(scenario.statistics).toMatchObject([{ phase: 'baseline', count: 200 }]);
-  expect(scenario.network?.[0]?.redirects).toEqual({ followed: 200, requests: 200, endings: [{ place: '/login', count: 200 }] });
-  expect(out).toContain('all 200 requests ended at /login,');
+  expect(scenario.network?.[0]?.redirects).toEqual({
+    followed: 200,
+    requests: 200,
+    endings: [{ place: '/login', count: 200, isLogin: true }],
+  });
+  expect(out).toContain('were redirected to the login page /login,');
 });
 
 test(

@@ -53,10 +53,11 @@ const KINDS: Record<string, (random: Random) => Trial> = {
     shape: random.pick(FLOWS),
     misbehaviour: { route: 'rare', how: 'wrong', every: 1 },
   }),
-  'failures that the flow catches': (random) => failing(random, ['catching-flow'], 'rare', 1),
+  'a broken route whose errors the flow catches': (random) => failing(random, ['catching-flow'], 'rare', 1),
   'connections that are dropped': () => ({ shape: 'websocket', misbehaviour: { route: 'common', how: 'drop', every: 200 } }),
   'a route that never recovers': (random) => failing(random, ['two-loads', 'mix', 'catching-flow', ...FLOWS], 'rare', 1, true),
   'a rare request of a script that often fails': (random) => failing(random, ['script'], 'rare', 2),
+  'some failures that the flow catches': (random) => failing(random, ['catching-flow'], 'rare', 2),
 };
 
 /** A threshold, and what it means to its author. It holds in every trial, unless everything fails. */
@@ -99,7 +100,7 @@ function mustFail({ shape, misbehaviour }: Trial, server: MisbehavingServer, wis
     if (wishes.some(({ isAfterFault }) => isAfterFault)) return undefined;
     return server.servedBeforeFault() >= 25 && bad.failed >= 60 ? true : undefined;
   }
-  if (shape === 'catching-flow') return false;
+  if (shape === 'catching-flow' && bad[what] < served) return false;
   const allowing = wishes.filter(({ allows, route = misbehaviour.route }) => allows === what && route === misbehaviour.route);
   if (bad[what] === served) return served >= 5 ? allowing.every(({ route }) => route === undefined) : undefined;
   if (allowing.length > 0) return false;

@@ -181,7 +181,7 @@ test('no file has a value of -e or --env-file, and ordinary values change no nam
   );
   const variables = ['-e', 'COUNT=10', '-e', 'MODE=add-to-cart', `-eA=a${MARK}`, `--env=B=b${MARK}`, '--env', `C=c${MARK}`];
   const running = folder.start(['run', 'load.js', ...variables, '--env-file=variables', ...OUTPUTS], { cwd: folder.path });
-  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+  expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
 
   expect(requests.filter((request) => request.includes(`a${MARK} b${MARK} c${MARK} d${MARK}`))).toHaveLength(10);
   const texts = textsOf(['out/**', 'out.*'], running);
@@ -214,7 +214,7 @@ test("no file and no push has a token of a path, and a script's log has no key",
     K6_OTEL_HTTP_EXPORTER_INSECURE: 'true',
   };
   const running = folder.start(['run', 'load.js', ...outputs, ...flags, ...OUTPUTS], { cwd: folder.path, env });
-  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+  expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
 
   expect(requests.map((request) => request.split(' ')[0])).toEqual(paths.with(0, `/next/moved${MARK}`));
   const texts = { ...textsOf(['out/**', 'out.*'], running), ...pushed };

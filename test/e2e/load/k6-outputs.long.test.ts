@@ -13,7 +13,7 @@ import { freshSeed, Random } from '../../../src/runtime/random.ts';
 const SCRIPT = `import http from 'k6/http';
 import { Trend } from 'k6/metrics';
 const balance = new Trend('balance');
-export const options = { vus: 2, iterations: 40 };
+export const options = { vus: 2, iterations: 40, thresholds: { http_req_failed: ['rate<0.3'] } };
 export default function () {
   balance.add(Number(http.get(__ENV.URL).body) - 10);
 }`;

@@ -121,16 +121,21 @@ test('two thresholds of one name say whose they are, and a request that hangs is
   ]);
 });
 
-test.for(['shared-iterations', ...nightly('per-vu-iterations')])(
-  '%s counts what maxDuration leaves out as dropped',
-  async (executor) => {
-    const ended = await run(
-      writeScript(`import { sleep } from 'k6';
-    export const options = { thresholds: { dropped_iterations: ['count==9'] },
+const NINE_DROPPED = "{ dropped_iterations: ['count==9'] }";
+
+test.for([
+  ['shared-iterations', '{}', EXIT.invalid, '1 of 10 iterations'],
+  ...nightly(
+    ['shared-iterations', NINE_DROPPED, EXIT.passed, '✓ dropped_iterations'],
+    ['per-vu-iterations', NINE_DROPPED, EXIT.passed, '✓ dropped_iterations'],
+  ),
+])('%s with the thresholds %s gives %i for what maxDuration leaves out', async ([executor, thresholds, code, words]) => {
+  const ended = await run(
+    writeScript(`import { sleep } from 'k6';
+    export const options = { thresholds: ${thresholds},
       scenarios: { a: { executor: '${executor}', iterations: 10, maxDuration: '2s' } } };
     export default () => sleep(2.1);`),
-    );
-    expect(ended.code, ended.output).toBe(EXIT.passed);
-    expect(ended.output).toContain('1 of 10 iterations');
-  },
-);
+  );
+  expect(ended.code, ended.output).toBe(code);
+  expect(ended.output.replaceAll(/\s+/g, ' ')).toContain(words);
+});

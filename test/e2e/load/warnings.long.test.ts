@@ -20,7 +20,7 @@ test('iterations that are cut off, rows that run out and a low percentile are na
     thresholds: { response_time: ['p(0.95)<60s'] }`);
   const results = join(folder.path, 'results');
   const running = folder.start(['run', file, '--results', results, '--traces', 'off']);
-  expect((await running.ended).code, running.out() + running.err()).toBe(EXIT.passed);
+  expect((await running.ended).code, running.out() + running.err()).toBe(EXIT.invalid);
   const { scenarios } = await readRun(globSync(join(results, '*/run.json'))[0] as string);
   expect(scenarios[0]?.reasons?.map(({ kind }) => kind)).toEqual(['cut-off', 'out-of-rows', 'low-percentile']);
   expect(running.out()).toContain('2 of 2 iterations of the load sleepers were cut off');
