@@ -6,7 +6,7 @@ import { isPathValue } from '../../../telemetry/path-values.ts';
 import { looksRandom } from '../../../runtime/random-text.ts';
 
 /** A larger body is an upload, and parsing it would slow the generator down. */
-const MAX_BODY_BYTES = 2 ** 18;
+export const MAX_BODY_BYTES = 2 ** 18;
 const OPERATION_FIELD = /"(?:query|operationName|jsonrpc)"/;
 const GRAPHQL_OPERATION =
   /(?:^|\})\s*(?:(?:query|mutation|subscription)\s+(\w+)|(?:query|mutation|subscription)?\s*(?:\([^)]*\))?\s*\{\s*(?:\w+\s*:\s*)?(\w+))/;

@@ -140,8 +140,8 @@ export class ClientRequest implements HopOptions {
     const { graphql, allowErrors } = this.options;
     hints.addMissingValue(name, this.#missingValue);
     if (this.stream?.hint !== undefined) hints.add(name, this.stream.hint);
-    const mayHaveErrors = outcome === 'ok' && (graphql ?? allowErrors) === undefined && mentionsErrors(body);
-    if (mayHaveErrors && outgoing.isGraphql && hasGraphqlErrors(body.toString())) hints.add(name, GRAPHQL_HINT);
+    const mayHaveErrors = outcome === 'ok' && (graphql ?? allowErrors) === undefined && outgoing.isGraphql;
+    if (mayHaveErrors && mentionsErrors(body) && hasGraphqlErrors(body.toString())) hints.add(name, GRAPHQL_HINT);
   }
 
   /** Judges a response with an expected status by its redirects and its body. */

@@ -2,7 +2,7 @@
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { peek } from '../../../runtime/peek.ts';
-import { findOperationName } from '../../result/routes/find-operation.ts';
+import { findOperationName, MAX_BODY_BYTES } from '../../result/routes/find-operation.ts';
 
 export const GRAPHQL_ERROR = 'GRAPHQL_ERROR';
 
@@ -19,6 +19,7 @@ export function isGraphqlRequest(path: string, body: Buffer | undefined): boolea
   // The searches come before any parsing, because every request that a function makes is asked.
   if (body === undefined)
     return path.includes('query=') && isCall(Object.fromEntries(new URLSearchParams(path.slice(path.indexOf('?')))));
+  if (body.length > MAX_BODY_BYTES) return false;
   return (body.includes('"query"') || body.includes('"operationName"')) && isCall(parseJson(body.toString()));
 }
 

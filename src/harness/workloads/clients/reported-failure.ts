@@ -44,7 +44,7 @@ export function findReportedFailure(request: Outgoing, headers: Headers, body: B
     watcher?.received(body);
     return watcher?.end();
   }
-  const problem = mentionsErrors(body) && request.isGraphql ? findInGraphql(body) : undefined;
+  const problem = request.isGraphql ? findInGraphql(body) : undefined;
   return problem?.message === ASKS_FOR_QUERY ? undefined : problem;
 }
 
