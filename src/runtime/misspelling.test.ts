@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findMeant } from './misspelling.ts';
 
-test.for([
+test.each([
   ['http_error_total', 'http_errors_total'],
   ['http_erorrs_total', 'http_errors_total'],
   ['http_err_total', 'http_errors_total'],
@@ -10,11 +10,11 @@ test.for([
   ['outOfStock', 'out_of_stock'],
   ['timeouts', 'time-outs'],
   ['cancellations', 'cancelatons'],
-])('%s is a misspelling of %s', ([name, other]) => {
+])('%s is a misspelling of %s', (name, other) => {
   expect(findMeant(name, ['up', other])).toBe(other);
 });
 
-test.for([
+test.each([
   ['http_errors_total', 'http_requests_total'],
   ['http_5xx_total', 'http_4xx_total'],
   ['500', '200'],
@@ -25,6 +25,6 @@ test.for([
   ['failed_http_requests_total', 'http_requests_total'],
   ['orders', 'orders_failed'],
   ['same', 'same'],
-])('%s is no misspelling of %s', ([name, other]) => {
+])('%s is no misspelling of %s', (name, other) => {
   expect(findMeant(name, [other])).toBeUndefined();
 });

@@ -27,7 +27,10 @@ export class CheckedStatuses {
       if (!this.#judged.has(request)) this.#read.add(request);
       return status;
     };
-    Object.defineProperty(response, 'status', { get, set: (value) => (status = value), enumerable: true, configurable: true });
+    const set = (value: unknown): void => {
+      status = value;
+    };
+    Object.defineProperty(response, 'status', { get, set, enumerable: true, configurable: true });
   }
 
   /** Call it for each request and iteration. A status that was read before it, as for a log line, is not the subject of a later check. */

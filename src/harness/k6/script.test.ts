@@ -183,7 +183,7 @@ describe('what is missing or wrong is refused before the load, with its place', 
 });
 
 describe('metrics and thresholds', () => {
-  test.for([
+  test.each([
     ['failures', 'count==0', 'no samples'],
     ['errors', 'rate<0.1', 'no samples'],
     ['size', 'max>=0', 'no samples'],
@@ -194,7 +194,7 @@ describe('metrics and thresholds', () => {
     ['size', 'p(95)<5', 'undecided'],
     ['http_req_failed{name:none}', 'rate<0.1', 'undecided'],
     ['sold{kind:tea}', 'count==1', 'held'],
-  ])('the threshold %s %s is shown as: %s', async ([metric, threshold, word]) => {
+  ])('the threshold %s %s is shown as: %s', async (metric, threshold, word) => {
     const { thresholds } = await runScript(`import { Counter, Rate, Trend } from 'k6/metrics';
       const [sold] = [new Counter('sold'), new Counter('failures'), new Rate('errors'), new Trend('size')];
       export const options = { thresholds: { '${metric}': ['${threshold}'] } };
@@ -202,7 +202,7 @@ describe('metrics and thresholds', () => {
     expect(thresholdMarks(thresholds[0]).word).toBe(word);
   });
 
-  test.for([
+  test.each([
     [404, '', 1],
     [404, 'check(reply, { missing: (r) => r.status === 404 })', 0],
     [404, 'check(reply.status, { missing: (status) => status === 404 })', 0],
@@ -212,7 +212,7 @@ describe('metrics and thresholds', () => {
     [500, 'check(reply, { responded: (r) => r.status > 0 })', 1],
     [503, 'check(reply, { sheds: (r) => r.status === 503 })', 0],
     [503, 'reply.status; check(1, { other: true })', 1],
-  ])('after the status %i and `%s`, %i failed requests are left to the default rules', async ([status, code, count]) => {
+  ])('after the status %i and `%s`, %i failed requests are left to the default rules', async (status, code, count) => {
     const server = await openServer((_, response) => response.writeHead(status).end());
     const { uncaught } = await runScript(
       `${HTTP}import { check } from 'k6'; export default () => { const reply = http.get('${server.origin}'); ${code} };`,

@@ -84,11 +84,11 @@ describe('one request of a flow that stops working', () => {
     expect(verdictOf(countedScenario({ tries, thresholds }))).toEqual([]);
   });
 
-  test.for([
+  test.each([
     ['HTTP_409', 0],
     ['HTTP_500', 99],
     ['ECONNREFUSED', 99],
-  ])('whose errors %s the flow catches gives the exit code %i', ([code, exitCode]) => {
+  ])('whose errors %s the flow catches gives the exit code %i', (code, exitCode) => {
     expect(verdictOf(countedScenario({ tries: tries.with(2, { ...FAILS, ...buy, code, isCaught: true }) }))).toEqual([
       `stopped-working ${exitCode}`,
     ]);

@@ -6,7 +6,7 @@ const LOGIN = { count: 1, place: '/login', isLogin: true };
 const HOME = { count: 1, place: '/home' };
 const FLOW = [{ kind: 'request', load: 'a', name: 'GET /account', periods: [] }];
 
-test.for([
+test.each([
   ['every request of a flow ends at the login', [LOGIN], FLOW, [99]],
   ['every request of the workload http ends there', [LOGIN], [], [99]],
   ['a k6 script, which counts each redirect, ends there', [undefined, { ...LOGIN, areCounted: true }], FLOW, [99]],
@@ -14,7 +14,7 @@ test.for([
   ['a flow is sent to the login, and then logs in', [LOGIN, undefined], FLOW, []],
   ['a flow always ends at another page', [HOME], FLOW, [0]],
   ['the workload http always ends at another page', [HOME], [], []],
-])('%s', ([, iteration, subjects, exitCodes]) => {
+])('%s', (_name, iteration, subjects, exitCodes) => {
   const counts = new RedirectCounts();
   for (let round = 0; round < 10; round++) for (const redirected of iteration) counts.add(redirected);
   const reasons = findRedirectedFlows({ network: [{ load: 'a', ...counts.result() }], subjects });

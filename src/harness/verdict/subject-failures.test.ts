@@ -100,11 +100,11 @@ describe('a subject that never succeeded', () => {
     ]);
   });
 
-  test.for([
+  test.each([
     ['the server fails on it', 'HTTP_500', [{ ...list, kind: 'request' }]],
     ['no request of the load works', 'HTTP_401', []],
     ['no request of the load gets a response', 'deadline-exceeded', []],
-  ])('fails the run although the flow catches its errors, if %s', ([, code, others]) => {
+  ])('fails the run although the flow catches its errors, if %s', (_name, code, others) => {
     expect(judge([flow, ...others, { ...buy, kind: 'request', code, isCaught: true }])).toEqual([
       expect.stringMatching(/^99 .*`buy` never succeeded/),
     ]);

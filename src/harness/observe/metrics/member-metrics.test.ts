@@ -108,10 +108,10 @@ describe('counters', () => {
     expect(await judged(run, 'errors_total,code:4xx', 'count==0')).toMatchObject({ verdict: 'passed', observed: 0 });
   });
 
-  test.for([
+  test.each([
     ['errors_total,code:503', 'count==0', 'the metric errors_total never had these labels, so it counts as 0'],
     ['retries_total', 'max==0', 'no member reported retries_total, so it counts as 0'],
-  ])('an absent series is zero, and gets no tick: %s', async ([tags, threshold, note]) => {
+  ])('an absent series is zero, and gets no tick: %s', async (tags, threshold, note) => {
     const result = await judged(api(ERRORS, 0, 0, 1, 1, 1, 1, 1), tags, threshold);
     expect(result).toEqual({ verdict: 'passed', observed: 0, unsampled: true, note: expect.stringContaining(note) });
   });

@@ -4,7 +4,7 @@ import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { unanswered } from '../http/answer.ts';
 import type { HttpConnections } from '../http/connections.ts';
 import { decodeBodyText } from '../http/decoding.ts';
-import type { BodyProblem } from '../http/exchange.ts';
+import type { BodyProblem } from '../http/body-watcher.ts';
 import { hasPasswordField, isLoginRedirect } from '../http/login-page.ts';
 import type { Outgoing } from '../http/outgoing.ts';
 import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';

@@ -1,6 +1,6 @@
 // Notices a login that has not worked. A flow may be sent to the login page before it logs in, but not right after that.
 
-import type { BodyProblem } from '../http/exchange.ts';
+import type { BodyProblem } from '../http/body-watcher.ts';
 import { isLoginPath, isLogoutPath } from '../http/login-page.ts';
 import { UNEXPECTED_REDIRECT } from './expected-redirect.ts';
 

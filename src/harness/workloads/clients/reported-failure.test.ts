@@ -53,10 +53,10 @@ const CASES = [
   ['no event', '/chat', '', SSE, '', 'ok'],
 ];
 
-test.for(Object.keys(SENDERS).flatMap((sender) => CASES.map((each) => [sender, ...each])))(
+test.each(Object.keys(SENDERS).flatMap((sender) => CASES.map((each) => [sender, ...each])))(
   '%s gets %s',
-  async ([sender, , path, body, headers, reply, expected]) => {
-    expect(await SENDERS[sender]((await serve(headers, reply)) + path, body)).toBe(expected);
+  async (sender, _name, path, body, headers, reply, expected) => {
+    expect(await SENDERS[sender]((await serve(headers, reply)).concat(path), body)).toBe(expected);
   },
 );
 

@@ -6,7 +6,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { excerpt } from '../../../runtime/plain-text.ts';
 import { DEFAULT_MAX_ANSWER_BYTES, KeptBody } from '../http/answer-limits.ts';
 import { decompressed } from '../http/decoding.ts';
-import type { BodyProblem, BodyWatcher } from '../http/exchange.ts';
+import type { BodyProblem, BodyWatcher } from '../http/body-watcher.ts';
 import type { Outgoing } from '../http/outgoing.ts';
 import type { Headers } from '../http/read-exchange.ts';
 import { EventStream } from './event-stream.ts';

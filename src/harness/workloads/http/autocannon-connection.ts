@@ -11,7 +11,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { REFUSED_PAUSE_MS } from '../executors/closed-loop.ts';
 import type { Answer } from '../operation.ts';
-import type { BodyWatcher } from './exchange.ts';
+import type { BodyWatcher } from './body-watcher.ts';
 import type { Headers } from './read-exchange.ts';
 import type { ValidHttp } from './options.ts';
 import { answered, codeOf, DEADLINE_EXCEEDED, INVALID_RESPONSE, unanswered } from './answer.ts';

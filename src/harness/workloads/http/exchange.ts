@@ -10,6 +10,7 @@ import type { Caller } from '../driver.ts';
 import type { HttpAnswer } from './inputs.ts';
 import { AnswerRoom, AnswerTooLarge, KeptBody } from './answer-limits.ts';
 import type { HttpConnection, HttpConnections, Waiting } from './connections.ts';
+import type { BodyProblem, BodyWatcher } from './body-watcher.ts';
 import type { HttpCheck } from './check.ts';
 import { decompressed } from './decoding.ts';
 import type { Controller, RequestHandler } from './http1/client.ts';
@@ -26,19 +27,6 @@ import {
   messageOf,
   unanswered,
 } from './answer.ts';
-
-export interface BodyProblem {
-  readonly code: string;
-  readonly message: string;
-}
-
-/** Reads a body while it arrives, to see whether it reports a failure. */
-export interface BodyWatcher {
-  /** @param piece is valid only during the call */
-  received(piece: Buffer): void;
-  /** Must be called when the response has ended, also after a failure. */
-  end(): BodyProblem | undefined;
-}
 
 export interface ExchangeContext {
   readonly clock: Clock;

@@ -6,7 +6,7 @@ import { hasPasswordField, isLoginRedirect } from './login-page.ts';
 
 const FORM = '<form><input name="p" type="password"></form>';
 
-test.for([
+test.each([
   ['GET /account', '/users/sign_in', '', true],
   ['GET /', '/login', '', true],
   ['POST /orders', '/wp-login.php', '', true],
@@ -23,7 +23,7 @@ test.for([
   ['GET /logout', '/login', FORM, false],
   ['POST /register', '/login', FORM, false],
   ['GET /login', '/sso/start', FORM, false],
-])('%s that ends at %s with the page %j was sent to a login: %s', ([request, to, page, expected]) => {
+])('%s that ends at %s with the page %j was sent to a login: %s', (request, to, page, expected) => {
   const [method, path] = request.split(' ');
   const first = new URL(path, 'http://shop.test');
   expect(isLoginRedirect(method, first, new URL(to, first), hasPasswordField(Buffer.from(page)))).toBe(expected);
@@ -43,11 +43,11 @@ test('the workload http recognises the page by its form', async () => {
   expect(exchange.redirected).toEqual({ count: 1, place: '/enter', isLogin: true });
 });
 
-test.for([
+test.each([
   [['POST /login', 'GET /account'], 'UNEXPECTED_REDIRECT'],
   [['GET /account', 'POST /login'], 'ok'],
   [['POST /login', 'POST /logout', 'GET /account'], 'ok'],
-])('each iteration of %j ends with %s, in a flow and in a k6 script', async ([steps, expected]) => {
+])('each iteration of %j ends with %s, in a flow and in a k6 script', async (steps, expected) => {
   const origin = await serve();
   const requests = steps.map((step) => step.replace(' ', ` ${origin}`).split(' '));
   const { as } = await flowOf(async ({ http }) => {

@@ -57,13 +57,13 @@ test.for([
   ).toMatch(expected);
 });
 
-test.for([
+test.each([
   ['HTTP_500', true],
   ['ECONNRESET', true],
   ['deadline-exceeded', true],
   ['HTTP_501', false],
   ['HTTP_422', false],
-])('an operation that fails with %s returns to the load as broken: %s', async ([code, isBroken]) => {
+])('an operation that fails with %s returns to the load as broken: %s', async (code, isBroken) => {
   const flow = await settle(() => true, '', code);
   expect(flow.withBroken().operations.includes('POST /jobs')).toBe(isBroken);
 });

@@ -85,11 +85,11 @@ test.each([
   });
 });
 
-test.for([
+test.each([
   ['type:video', { passed: true, unsampled: true }],
   ['type:apis', { passed: false, undecided: true }],
   ['tpye:api', { passed: false, undecided: true }],
-])('a counter without samples for %s is %j', ([tag, expected]) => {
+])('a counter without samples for %s is %j', (tag, expected) => {
   expect(judge({ [`counter{name:items,${tag}}`]: ['count==0'] })[0]).toMatchObject(expected);
 });
 
