@@ -23,10 +23,7 @@ export type ScriptMetric = z.infer<typeof scriptMetric>;
 
 export const scriptResult = z.strictObject({
   isAlone: z.boolean().optional().describe('Whether the script ran without a scenario or a system. Absent in older results'),
-  onlyThresholds: z
-    .boolean()
-    .optional()
-    .describe("Only in older results: whether the script's thresholds alone decided the exit code"),
+  onlyThresholds: z.boolean().describe("True only in older results, if the script's thresholds alone decided the exit code"),
   stops: z
     .array(z.strictObject({ kind: z.enum(['abort', 'fail', 'unsupported']), message: z.string() }))
     .describe('Calls of `exec.test.abort` and `exec.test.fail`, and what the script used and Windtunnel lacks'),
