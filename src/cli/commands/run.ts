@@ -36,7 +36,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
-import { describeServerErrors } from '../../harness/inputs/coverage.ts';
+import { describeBroken } from '../../harness/inputs/openapi/left-out-lines.ts';
 import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
 /** The everyday flags come first in the help text. */
@@ -215,16 +215,16 @@ More examples:
     const usesDefaultPasses = overrides.passes === undefined && overrides.readCalls !== false;
     const keepsSystem = isMeasured && (usesDefaultPasses || (overrides.passes === 'both' && overrides.readCalls !== false));
     await using loaded = await loadInputs(inputs, {
-      leavesOut: isMeasured ? 'failing' : 'none',
+      leavesOut: isMeasured ? 'unusable' : 'none',
       keepsSystem,
       maySplit: true,
       isVerbose: flag(invocation, 'verbose'),
     });
     const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
-      if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);
+      if (script?.isAlone !== true) return withOverrides(scenario, overrides);
       // The script has already applied the users and the duration, by the rules of k6.
-      const judged = { ...scenario, script: { ...script, onlyThresholds: !flag(invocation, 'strict') } };
+      const judged = { ...scenario, script: { ...script, isAlone: !flag(invocation, 'strict') } };
       return withOverrides(judged, { ...overrides, vus: undefined, durationMs: undefined });
     });
     await checkGrowth(growth, scenarios);
@@ -261,7 +261,7 @@ More examples:
       startedSystem: loaded.startedSystem,
       fit: loaded.fit,
       growth,
-      notes: [describeServerErrors(loaded.flow?.leftOut ?? []).trim()].filter(Boolean),
+      notes: describeBroken(loaded.broken ?? []),
       onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,

@@ -43,6 +43,7 @@ const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'expectRedirect',
   'expectType',
   'graphql',
+  'allowErrors',
   'formerName',
   'timeout',
   'service',
@@ -114,7 +115,10 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   readonly cookies: Cookies = {
     get: (name, url = '/') => this.#jar.get(name, this.#cookieUrl(url)),
     set: (name, value, url = '/') => this.#jar.set(name, value, this.#cookieUrl(url)),
-    clear: () => this.#jar.clear(),
+    clear: () => {
+      this.#jar.clear();
+      this.#use.login.reset();
+    },
   };
 
   [CLIENT_PARTS](): ClientParts {
@@ -207,9 +211,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   }
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
-    // Only flows refuse unknown options, because earlier releases accepted unknown options from the clients of checked workloads,
-    // which must keep working.
-    if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
+    if (options !== NO_OPTIONS) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
       throw unsendable(`the format of a stream must be one of ${FORMATS.join(', ')}, not '${options.format}'`);
     const { expectRedirect = true } = options;

@@ -76,7 +76,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
-      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of ${theLoad(reason.load, scenario)} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
+      return describeRedirects(reason, scenario);
     case 'script-stopped':
       return known(scenario.script?.stops[reason.stop], 'the stop of a reason').message;
     case 'empty-threshold': {
@@ -86,7 +86,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'no-response':
       return "no request got a response, so nothing was measured: check the script's addresses, and that the server runs";
     case 'only-thresholds':
-      return "as in k6, only the script's thresholds decide the exit code; with --strict, Windtunnel's default rules above fail the run too";
+      return "only the script's thresholds have decided the exit code of this run";
     case 'late-generator':
       return `the times and rates of this run are unreliable: ${scenario.lateness?.[0]}`;
     case 'failed':
@@ -96,6 +96,14 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'slower':
       return 'slower than the commit it was compared with';
   }
+}
+
+function describeRedirects(reason: ReasonOf<'redirected'>, scenario: ScenarioResult): string {
+  const { count, requests, load, place } = reason;
+  const redirected = `${formatCount(count)} of ${formatCount(requests)} requests of ${theLoad(load, scenario)} were redirected to`;
+  return isWarning(reason)
+    ? `${redirected} ${place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`
+    : `${redirected} the login page ${place}, so their own pages were not tested. Send valid credentials, or request that page directly`;
 }
 
 function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, checked, subjects }: ScenarioResult): string {
