@@ -22,8 +22,8 @@ type Options = TransactionOptions & RegisterTransactionsOptions;
 
 /** Steps for the requested model, if no other limit is set. They take about a minute. */
 const MAX_STEPS = 2_000_000_000;
-/** Steps for each other model, which only adds detail to the verdict: so many, and so many more for each transaction. */
-const DETAIL_STEPS = 100_000;
+/** Steps for all other models, which only add detail to the verdict: so many, and so many more for each transaction. */
+const DETAIL_STEPS = 1_000_000;
 const DETAIL_STEPS_EACH = 100;
 /** Steps for trying the writers that repeated values leave open, and for the general search. They take a few seconds. */
 const AMBIGUOUS_STEPS = 10_000_000;
@@ -46,6 +46,7 @@ export async function checkRegisterTransactions(operations: readonly Operation[]
   if (found.satisfies === undefined) return found;
   const readsFrom = new ReadsFrom(operations, options);
   const holding = new Set<ConsistencyModel>();
+  const detailEffort: Effort = { steps: 0 };
   let answer: Answer = { outcome: 'found' };
   // The requested model comes first, so that the others cannot use up its time.
   for (const model of new Set([consistency, ...CONSISTENCY_MODELS])) {
@@ -54,10 +55,11 @@ export async function checkRegisterTransactions(operations: readonly Operation[]
       found.satisfies.includes(model) ||
       (IN_SESSIONS.has(consistency) && !IN_SESSIONS.has(model) && model !== 'strict-serializable');
     if (holding.has(model) || !isPossible || deadline.isTimeOver) continue;
+    const effort = model === consistency ? { steps: 0 } : detailEffort;
     const steps = model === consistency ? MAX_STEPS : DETAIL_STEPS + DETAIL_STEPS_EACH * operations.length;
     const limits = { ...options, ...deadline.limitsLeft, maxSteps: Math.min(steps, options.maxSteps ?? steps) };
     // Read uncommitted forbids only what the dependencies show.
-    const own = model === 'read-uncommitted' ? undefined : await searchOrder(operations, readsFrom, model, limits);
+    const own = model === 'read-uncommitted' ? undefined : await searchOrder(operations, readsFrom, model, limits, effort);
     if (model === consistency) answer = own ?? answer;
     if (own === undefined ? found.satisfies.includes(model) : own.outcome === 'found')
       for (const each of impliedBy(model)) holding.add(each);
@@ -100,11 +102,11 @@ async function searchOrder(
   readsFrom: ReadsFrom,
   model: ConsistencyModel,
   limits: Options & { readonly maxSteps: number },
+  effort: Effort,
 ): Promise<Answer> {
   const maxSteps = readsFrom.isAmbiguous
     ? Math.min(limits.maxSteps, AMBIGUOUS_STEPS + DETAIL_STEPS_EACH * operations.length)
     : limits.maxSteps;
-  const effort: Effort = { steps: 0 };
   const deadline = new Deadline({ ...limits, maxSteps }, effort);
   if (readsFrom.isAmbiguous && ['strict-serializable', 'serializable', 'repeatable-read'].includes(model)) {
     const answer = await searchLinearization(model === 'strict-serializable' ? operations : withoutTime(operations), {
