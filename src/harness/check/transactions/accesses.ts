@@ -4,11 +4,17 @@ import { firstWhere } from '../../../runtime/bisect.ts';
 import { nameOf } from '../../history/value.ts';
 import { keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
-import type { RegisterTransactionsOptions } from './registers.ts';
 import { stepsOf } from './steps.ts';
 
 /** Stands for the writer of a key's initial value. */
 export const INITIAL_WRITER = -1;
+
+export interface RegisterValues {
+  /** Initial value of every register. Default: null. */
+  readonly initial?: unknown;
+  /** Whether a read of nil means "result unknown". Default: false, which means that the register had no value. */
+  readonly nilIsUnknown?: boolean;
+}
 
 /** A transaction that took place. Keys are numbers from 0, and transactions are positions in one list of accesses. */
 export interface Access {
@@ -32,7 +38,7 @@ export class ReadsFrom {
   readonly #writes: number[][] = [];
 
   /** @param operations in the order of their calls */
-  constructor(operations: readonly Operation[], { initial = null, nilIsUnknown = false }: RegisterTransactionsOptions) {
+  constructor(operations: readonly Operation[], { initial = null, nilIsUnknown = false }: RegisterValues) {
     this.#operations = operations.filter(({ outcome }) => outcome !== 'fail');
     const registers = new Map<string, { readonly key: number; readonly writers: Map<unknown, number[]> }>();
     const versionOf = (name: string, value: unknown) => {

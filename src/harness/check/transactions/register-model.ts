@@ -4,7 +4,7 @@ import { nameOf } from '../../history/value.ts';
 import { describeValue, keyOf, type Model } from '../models/model.ts';
 import { objectModel, roleOfChange } from '../models/object-model.ts';
 import type { Operation } from '../operation.ts';
-import type { RegisterTransactionsOptions } from './registers.ts';
+import type { RegisterValues } from './accesses.ts';
 import { stepsOf } from './steps.ts';
 
 type State = Readonly<Record<string, unknown>>;
@@ -19,7 +19,7 @@ export function withoutTime(operations: readonly Operation[]): Operation[] {
   });
 }
 
-export function multiRegisterModel({ initial = null, nilIsUnknown = false }: RegisterTransactionsOptions): Model {
+export function multiRegisterModel({ initial = null, nilIsUnknown = false }: RegisterValues): Model {
   return objectModel<State>({
     name: 'registers',
     initial: {},

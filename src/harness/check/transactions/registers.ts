@@ -7,6 +7,7 @@ import { nameOf, showName } from '../../history/value.ts';
 import { describeValue, keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
+import type { RegisterValues } from './accesses.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';
 import { ONWARD, RW, WR, WW, type DependencyGraph } from './dependency-graph.ts';
 import { StepTable } from './step-table.ts';
@@ -41,11 +42,7 @@ class Register {
   }
 }
 
-export interface RegisterTransactionsOptions {
-  /** Initial value of every register. Default: null. */
-  readonly initial?: unknown;
-  /** Whether a read of nil means "result unknown". Default: false, which means that the register had no value. */
-  readonly nilIsUnknown?: boolean;
+export interface RegisterTransactionsOptions extends RegisterValues {
   /** Whether the values that a process writes to a register keep their order. Default: false. */
   readonly inSessionOrder?: boolean;
 }
