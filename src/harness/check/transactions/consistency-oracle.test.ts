@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { isNightly } from '../../../runtime/testing/nightly.ts';
 import type { Operation } from '../operation.ts';
+import { drawBudget } from '../testing/budgets.ts';
 import { checkTransactions } from './check-transactions.ts';
 import type { ConsistencyModel } from '../../history/promises.ts';
 import { CONSISTENCY_MODELS } from '../../history/promises.ts';
@@ -184,16 +185,21 @@ const ORACLES: Readonly<Record<ConsistencyModel, (transactions: readonly Transac
   'writes-follow-reads': (all) => isSessionKept(all, [WFR]),
 };
 
-test('every consistency model agrees with its definition', { tags: 'heavy', timeout: 600_000 }, async () => {
+test('every consistency model agrees with its definition, under any budget', { tags: 'heavy', timeout: 600_000 }, async () => {
   const seen = new Map<string, number>();
   for (let seed = 0; seed < SEEDS; seed++) {
-    const transactions = randomTransactions(new Random(seed));
+    const random = new Random(seed);
+    const transactions = randomTransactions(random);
     const result = await checkTransactions(operationsOf(transactions), new ListTransactions());
     if (result.verdict === 'unknown') continue;
     for (const model of CONSISTENCY_MODELS) {
       const expected = ORACLES[model](transactions);
       const told = `seed ${seed}, ${model}: ${JSON.stringify(operationsOf(transactions).map(({ process, output }) => [process, output]))}`;
       expect(result.satisfies?.includes(model), told).toBe(expected);
+      const limits = { ...drawBudget(random), consistency: model };
+      const limited = await checkTransactions(operationsOf(transactions), new ListTransactions(), limits);
+      expect([expected ? 'valid' : 'violated', 'unknown'], told).toContain(limited.verdict);
+      expect(limited.satisfies?.filter((each) => !result.satisfies?.includes(each)) ?? [], told).toEqual([]);
       const name = `${model} ${expected}`;
       seen.set(name, (seen.get(name) ?? 0) + 1);
     }

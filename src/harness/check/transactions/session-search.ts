@@ -11,8 +11,8 @@ import { DynamicOrder, type Edge } from './dynamic-order.ts';
 import { type OrderOutcome, Playback } from './playback.ts';
 
 interface Dependency extends Edge {
-  /** Only the first two kinds pass on knowledge. */
-  readonly kind: 'read' | 'session' | 'older';
+  /** All kinds but the last pass on knowledge. */
+  readonly kind: 'read' | 'own write' | 'session' | 'older';
   /** For an older write, the transaction that knew it and read the newer one. */
   readonly reader?: number;
 }
@@ -116,7 +116,7 @@ function* connectOwnWrites(accesses: readonly Access[]): Generator<Dependency> {
   for (const [to, { operation, writes }] of accesses.entries()) {
     for (const key of operation.outcome === 'ok' ? writes : []) {
       const from = latest.get(`${operation.process} ${key}`);
-      if (from !== undefined) yield { from, to, kind: 'older' };
+      if (from !== undefined) yield { from, to, kind: 'own write' };
       latest.set(`${operation.process} ${key}`, to);
     }
   }
