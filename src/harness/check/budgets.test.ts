@@ -4,21 +4,14 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import type { HistoryEvent } from '../history/event.ts';
-import { COLLECTION_ROWS } from './testing/at-size/collections.ts';
-import { LOCK_ROWS } from './testing/at-size/locks.ts';
-import { LOG_ROWS } from './testing/at-size/logs.ts';
-import { NUMBER_ROWS } from './testing/at-size/numbers.ts';
-import { QUEUE_ROWS } from './testing/at-size/queues.ts';
-import { REGISTER_ROWS } from './testing/at-size/registers.ts';
+import { ROWS } from './testing/at-size/rows.ts';
 import { nameRow } from './testing/at-size/tally.ts';
 import { drawBudget, judgeWithin } from './testing/budgets.ts';
 
 /** Histories for each anomaly. CHECK_SEEDS draws more. */
 const SEEDS = Number(process.env['CHECK_SEEDS'] ?? 100) / 100;
 
-const ROWS = [...REGISTER_ROWS, ...NUMBER_ROWS, ...COLLECTION_ROWS, ...QUEUE_ROWS, ...LOCK_ROWS, ...LOG_ROWS];
-
-test.each(ROWS.map((row) => [nameRow(row), row] as const))('%s', async (name, row) => {
+test.each(ROWS.map((row) => [nameRow(row), row] as const))('%s', { tags: 'heavy' }, async (name, row) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     for (const anomaly of [undefined, ...row.anomalies]) {
       const random = new Random(seed).fork(`${name} ${anomaly}`);

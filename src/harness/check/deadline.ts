@@ -20,14 +20,14 @@ export interface Effort {
 /** Steps after which the event loop gets a turn. They take some tens of milliseconds. */
 const YIELD_AFTER_STEPS = 1_000_000;
 
-export class Deadline {
-  readonly #limits: SearchLimits;
+export class Deadline<Limits extends SearchLimits = SearchLimits> {
+  readonly #limits: Limits;
   readonly #clock: Clock;
   readonly #endMs: number;
   readonly #effort: Effort;
   #stepsAtYield = 0;
 
-  constructor(limits: SearchLimits, effort: Effort = { steps: 0 }) {
+  constructor(limits: Limits, effort: Effort = { steps: 0 }) {
     this.#limits = limits;
     this.#clock = limits.clock ?? systemClock;
     this.#endMs = this.#clock.now() + (limits.timeLimitMs ?? Number.POSITIVE_INFINITY);
@@ -47,7 +47,7 @@ export class Deadline {
   }
 
   /** The limits for a further check that must end by the same time. It gets at least 1 ms, to say what it left unexamined. */
-  get limitsLeft(): SearchLimits {
+  get limitsLeft(): Limits {
     return { ...this.#limits, timeLimitMs: Math.max(1, this.#endMs - this.#clock.now()) };
   }
 

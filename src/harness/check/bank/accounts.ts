@@ -97,7 +97,8 @@ export function coinsIn(amount: unknown, { coins }: Money): number | undefined {
  * @throws HistoryStructureError if the result is no list or object
  */
 export function balancesOf({ index, output }: Operation, money: Money): readonly number[] | string {
-  if (typeof output !== 'object' || output === null) {
+  if (output === null || output === undefined) return 'a read found no accounts';
+  if (typeof output !== 'object') {
     throw new HistoryStructureError(index, `read-all must return the balances, not ${describeValue(output)}`);
   }
   const { names, positions } = money;

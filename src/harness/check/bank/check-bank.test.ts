@@ -50,6 +50,7 @@ describe('a bank', () => {
     ['a missing account', '1 invoke read-all \n 1 ok [10, 10]', 'the total is 20, not 30'],
     ['an account without a balance', '1 invoke read-all \n 1 ok [10, 20, null]', 'account 2 holds nil'],
     ['another account', '1 invoke read-all \n 1 ok [10, 10, 10, 0]', 'there is an account "3", which was never created'],
+    ['a read of nil', '1 invoke read-all \n 1 ok null', 'a read found no accounts'],
     ['half a unit', '1 invoke read-all \n 1 ok [9.5, 10.5, 10]', 'account 0 holds 9.5'],
     [
       'a lost transfer',

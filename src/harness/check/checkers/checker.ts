@@ -1,6 +1,5 @@
 // Defines what a checker is. Each checker has its own file in this folder and a line in the registry.
 
-import { systemClock } from '../../../runtime/clock.ts';
 import type { HistoryModel } from '../../history/event.ts';
 import type { Consistency, ConsistencyModel } from '../../history/promises.ts';
 import type { AcknowledgedWritesResult } from '../invariants/acknowledged-writes.ts';
@@ -12,6 +11,7 @@ import { OperationList } from '../operation.ts';
 import type { OperationStore, Share } from '../linearizability/operation-store.ts';
 import type { CheckerVerdict } from '../verdict.ts';
 import { conclude } from '../conclude.ts';
+import { Deadline } from '../deadline.ts';
 
 export type CheckerResult = LinearizabilityResult | AcknowledgedWritesResult | CheckerVerdict;
 
@@ -50,21 +50,12 @@ export function isAnswered({ f, outcome, output }: Operation): boolean {
   return outcome !== 'ok' || !f.startsWith('read') || (output ?? null) !== null;
 }
 
-/** Returns a function that gives the limits with the time that is left, so that several searches keep one time limit together. */
-export function shareTime(limits: Limits): () => Limits {
-  const { timeLimitMs, clock = systemClock } = limits;
-  if (timeLimitMs === undefined) return () => limits;
-  const deadlineMs = clock.now() + timeLimitMs;
-  // A search needs a limit above 0, also to report that it has no time.
-  return () => ({ ...limits, timeLimitMs: Math.max(1, deadlineMs - clock.now()) });
-}
-
 export function linearizable(sink: OperationStore, models: readonly Model[]): Examination {
   const check = async (limits: Limits): Promise<CheckerResult[]> => {
     let latest: LinearizabilityResult | undefined;
-    const remaining = shareTime(limits);
+    const deadline = new Deadline(limits);
     for (const model of models) {
-      const result = await checkLinearizability(sink, { model, ...remaining() });
+      const result = await checkLinearizability(sink, { model, ...deadline.limitsLeft });
       if (result.verdict !== 'violated') return [result];
       // If several initial values are possible, report the violation of the value that stays consistent with the history longest.
       const isLater =

@@ -36,6 +36,6 @@ function appendLists(nilReadIsUnknown: boolean): Examination {
   return { sink, check };
 }
 
-export function transactions(sink: TransactionSink, consistency: ConsistencyModel): Examination {
+function transactions(sink: TransactionSink, consistency: ConsistencyModel): Examination {
   return { sink, check: async (limits) => [await checkTransactions(sink, sink.data, { ...limits, consistency })] };
 }

@@ -1,3 +1,4 @@
+import { Deadline } from '../deadline.ts';
 import { checkFinalRegisters } from '../invariants/final-registers.ts';
 import { NO_MEMBERS } from '../missing-writes.ts';
 import { OperationStore } from '../linearizability/operation-store.ts';
@@ -32,10 +33,11 @@ const modelsOf = ({ initial, nilReadIsUnknown }: Question) =>
 function examineAsTransactions({ consistency, initial, nilReadIsUnknown }: Question): Examination {
   return listed(async (operations, limits) => {
     const final = checkFinalRegisters(operations, limits.memberValues ?? NO_MEMBERS);
+    const deadline = new Deadline(limits);
     let verdict: CheckerVerdict | undefined;
     for (const value of initial) {
       const options = { consistency, initial: value ?? null, nilIsUnknown: nilReadIsUnknown };
-      const next = await checkRegisterTransactions(operations, { ...limits, ...options });
+      const next = await checkRegisterTransactions(operations, { ...deadline.limitsLeft, ...options });
       if (next.verdict !== 'violated') return [next, final].filter((each) => each !== undefined);
       verdict ??= next;
     }

@@ -1,12 +1,13 @@
+import { conclude } from '../conclude.ts';
+import { Deadline } from '../deadline.ts';
 import { checkAcknowledgedWrites } from '../invariants/acknowledged-writes.ts';
-import { checkTransactions } from '../transactions/check-transactions.ts';
+import { checkTransactions, type TransactionOptions } from '../transactions/check-transactions.ts';
 import { SetTransactions } from '../transactions/sets.ts';
-import { TransactionSink } from '../transactions/sink.ts';
 import { keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
+import { REMEDIES } from '../remedies.ts';
 import type { CheckerVerdict } from '../verdict.ts';
-import { type Checker, isAnswered, type Limits, listed, shareTime } from './checker.ts';
-import { transactions } from './lists.ts';
+import { type Checker, isAnswered, listed } from './checker.ts';
 
 export const set: Checker = {
   model: 'set',
@@ -19,18 +20,30 @@ export const set: Checker = {
       nilReadIsUnknown ? isAnswered : undefined,
     ),
   examineWeaker: ({ consistency, nilReadIsUnknown }) =>
-    transactions(new TransactionSink(new SetTransactions(nilReadIsUnknown)), consistency),
+    listed(
+      async (operations, limits) => [await checkSet(operations, { ...limits, consistency })],
+      nilReadIsUnknown ? isAnswered : undefined,
+    ),
 };
 
 /** A read does not show which add of a repeated element it saw, so the first check orders no read after such an add. */
-async function checkSet(operations: readonly Operation[], limits: Limits): Promise<CheckerVerdict> {
-  const remaining = shareTime(limits);
-  const verdict = await checkTransactions(operations, new SetTransactions(), limits);
+async function checkSet(operations: readonly Operation[], options: TransactionOptions): Promise<CheckerVerdict> {
+  const deadline = new Deadline(options);
+  const verdict = await checkTransactions(operations, new SetTransactions(), options);
   if (verdict.verdict !== 'valid') return verdict;
   const merged = mergeRepeatedAdds(operations);
   if (merged.length === operations.length) return verdict;
-  const again = await checkTransactions(merged, new SetTransactions(), remaining());
-  return again.verdict === 'valid' ? verdict : again;
+  const strict = await checkTransactions(merged, new SetTransactions(), {
+    ...deadline.limitsLeft,
+    consistency: 'strict-serializable',
+  });
+  if (strict.verdict === 'valid') return verdict;
+  if (options.consistency === undefined) return strict;
+  const guessed = await checkTransactions(operations, new SetTransactions(true), deadline.limitsLeft);
+  if (guessed.verdict !== 'violated') return guessed;
+  const reason = 'elements were added more than once, so the checker cannot tell which add each read saw';
+  const gap = { unexamined: operations.length - merged.length, reason, remedy: REMEDIES.uniqueValues };
+  return { checker: verdict.checker, counts: verdict.counts, ...conclude(undefined, [gap]) };
 }
 
 /** Replaces the adds of one element by a single one. The element appears between their first call and their first return. */

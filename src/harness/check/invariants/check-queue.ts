@@ -1,13 +1,14 @@
 // Checks a queue, in any order or first in, first out. Unique values need no search. Repeated values need a right guess at which
 // copy each dequeue took, or else a search.
 
+import type { SearchLimits } from '../deadline.ts';
 import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { REMEDIES } from '../remedies.ts';
 import type { CheckerVerdict, Finding } from '../verdict.ts';
 import { findOvertaking } from './fifo-queue.ts';
 import { GUESSED_MOMENTS, numberCopies } from './queue-copies.ts';
-import { type QueueOrder, type SearchLimits, searchOrder } from './queue-search.ts';
+import { type QueueOrder, searchOrder } from './queue-search.ts';
 import { groupByItem, type GroupedQueue } from './queue-items.ts';
 import { judgeQueue, type QueuePromise } from './queue.ts';
 

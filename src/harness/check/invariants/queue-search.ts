@@ -2,7 +2,8 @@
 // Other operations may take effect between them.
 
 import { sum } from '../../../runtime/sum.ts';
-import { checkLinearizability, type LinearizabilityOptions } from '../linearizability/linearizability.ts';
+import type { SearchLimits } from '../deadline.ts';
+import { checkLinearizability } from '../linearizability/linearizability.ts';
 import type { SearchOutcome } from '../conclude.ts';
 import { keyOf, type Model } from '../models/model.ts';
 import { objectModel, roleOfChange } from '../models/object-model.ts';
@@ -19,7 +20,6 @@ const STEPS_PER_OPERATION = 50;
 const MAX_UNSEEN = 2_000;
 
 export type QueueOrder = 'any' | 'fifo';
-export type SearchLimits = Pick<LinearizabilityOptions, 'signal' | 'clock' | 'timeLimitMs' | 'maxSteps'>;
 
 export type OrderSearch =
   | { readonly outcome: Exclude<SearchOutcome, 'impossible'> }

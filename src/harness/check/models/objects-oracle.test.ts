@@ -150,7 +150,7 @@ const SUBJECTS: readonly Subject[] = [
       const balances = [...(state as number[])];
       balances[from] = (balances[from] as number) - amount;
       balances[to] = (balances[to] as number) + amount;
-      return { state: balances };
+      return balances[from] < 0 ? undefined : { state: balances };
     },
     operation: (random) => {
       if (random.chance(0.5))

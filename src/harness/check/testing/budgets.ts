@@ -5,6 +5,8 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { HistoryEvent, HistoryHeader } from '../../history/event.ts';
 import type { CheckerResult, Limits } from '../checkers/checker.ts';
 import { examine } from '../examination.ts';
+import { AcknowledgedAppends } from '../invariants/acknowledged-appends.ts';
+import { NO_MEMBERS } from '../missing-writes.ts';
 import { Pairing } from '../operation.ts';
 import { worstOf } from '../verdicts.ts';
 
@@ -32,5 +34,7 @@ export async function judgeWithin(
   const { sink, check } = examine({ model, consistency, initial: [initial], nilReadIsUnknown: false });
   const pairing = new Pairing(sink);
   for (const event of events) pairing.add(event);
-  return worstOf(await check(limits));
+  const appends = new AcknowledgedAppends();
+  if (['set', 'append', 'list-append'].includes(model)) for (const event of events) appends.add(event);
+  return worstOf([...(await check(limits)), appends.verdict(NO_MEMBERS) ?? []].flat());
 }

@@ -50,14 +50,14 @@ export class SetTransactions implements TransactionData {
   readonly #sets = new Map<string, GrowingSet>();
   /** The step of each transaction: an added element or a read. */
   readonly #steps: { readonly set: GrowingSet; readonly element: number; readonly read: SetRead | undefined }[] = [];
-  readonly #nilIsUnknown: boolean;
+  readonly #creditsFirstAdd: boolean;
   readonly #seen = new Set<number>();
   #outcomeOf: (transaction: number) => Operation['outcome'] = () => 'ok';
   #reads = 0;
 
-  /** @param nilIsUnknown whether a read of nil means "result unknown"; otherwise it means that the set was empty */
-  constructor(nilIsUnknown = false) {
-    this.#nilIsUnknown = nilIsUnknown;
+  /** @param creditsFirstAdd whether the reads of a repeated element saw the add that ended first; otherwise that stays open */
+  constructor(creditsFirstAdd = false) {
+    this.#creditsFirstAdd = creditsFirstAdd;
   }
 
   get counts(): Record<'keys' | 'reads', number> {
@@ -76,8 +76,8 @@ export class SetTransactions implements TransactionData {
     }
     if (f !== 'read-all') throw new HistoryStructureError(index, `an operation on a set must be add or read-all, not ${f}`);
     this.#steps[transaction] = { set, element: -1, read: undefined };
-    if (outcome !== 'ok' || ((output ?? null) === null && this.#nilIsUnknown)) return;
-    const values = output === null ? [] : elementsOf(output);
+    if (outcome !== 'ok') return;
+    const values = (output ?? null) === null ? [] : elementsOf(output);
     if (values === undefined)
       throw new HistoryStructureError(index, `read-all must return the elements, not ${describeValue(output)}`);
     const elements = new Set<number>();
@@ -129,8 +129,8 @@ export class SetTransactions implements TransactionData {
             const involved = [adders[0] as number, transaction];
             report('G1a', 'aborted read', involved, `T2 read ${what} from ${shown}, which T1, which failed, had added`);
           }
-          // If several transactions added the element, a read does not show which add it saw.
-          if (possible.length === 1 && outcomeOf(possible[0] as number) === 'unknown') this.#seen.add(possible[0] as number);
+          const seen = this.#adderOf(elements[number] as Element);
+          if (seen !== undefined && outcomeOf(seen) === 'unknown') this.#seen.add(seen);
         }
       }
     }
@@ -195,10 +195,10 @@ export class SetTransactions implements TransactionData {
     }
   }
 
-  /** Returns the transaction that added an element, or undefined unless exactly one transaction can have added it. */
+  /** Returns the transaction that added an element, or undefined if a read does not show which add it saw. */
   #adderOf({ adders }: Element): number | undefined {
     const possible = adders.filter((adder) => this.#outcomeOf(adder) !== 'fail');
-    return possible.length === 1 ? possible[0] : undefined;
+    return possible.length === 1 || this.#creditsFirstAdd ? possible[0] : undefined;
   }
 
   /** Returns transactions that certainly added the element. They follow all reads that lack it. */
