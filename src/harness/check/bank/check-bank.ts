@@ -73,9 +73,11 @@ export async function checkBank(
   const reads = readsOf(operations, money, sum(known(starts[0], 'there is at least one start')));
   const decide = async (): Promise<Answer> => {
     if ('reason' in reads) return reads;
-    if (reads.length === 0) return noEvidence('no read-all succeeded', REMEDIES.moreReads);
+    const gap = reads.length === 0 ? noEvidence('no read-all succeeded', REMEDIES.moreReads) : undefined;
+    // Without a read, the transfers can still overdraw an account whose initial balance is known.
+    if (gap !== undefined && (start === undefined || transfers.every(isUnanswered))) return gap;
     const histories = starts.map((each) => ({ start: each, transfers, reads }));
-    return new BankCheck(money, options).decide(histories, isComplete);
+    return (await new BankCheck(money, options).decide(histories, isComplete)) ?? gap;
   };
   const answer = await decide();
   const proof =
