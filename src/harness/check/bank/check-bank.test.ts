@@ -109,7 +109,7 @@ async function simulated(seed: number, options: Partial<BankSimulationOptions>, 
 }
 
 describe('simulated banks', () => {
-  test('that are correct are valid, with every read explained', async () => {
+  test('that are correct are valid, with every read explained', { tags: 'heavy' }, async () => {
     for (let seed = 0; seed < 60; seed++) {
       const result = await simulated(seed, {});
       expect(result, `seed ${seed}`).toMatchObject({ verdict: 'valid' });

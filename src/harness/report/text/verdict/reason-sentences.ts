@@ -106,10 +106,11 @@ function describeRedirects(reason: ReasonOf<'redirected'>, scenario: ScenarioRes
     : `${redirected} the login page ${place}, so their own pages were not tested. Send valid credentials, or request that page directly`;
 }
 
-function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, checked, subjects }: ScenarioResult): string {
+function describeCheck({ kind, check: at }: ReasonOf<'violation'>, scenario: ScenarioResult): string {
+  const { checks, checked } = scenario;
   const words = kind === 'violation' ? 'violated' : 'is undecided';
   const check = at === undefined ? undefined : checks[at];
-  if (check === undefined) return `correctness ${words}${checked === undefined ? '' : `: ${checkedWords(checked, subjects)}`}`;
+  if (check === undefined) return `correctness ${words}${checked === undefined ? '' : `: ${checkedWords(checked, scenario)}`}`;
   return `${nameOfCheck(check)} ${words}${check.reason === undefined ? '' : `: ${check.reason}`}`;
 }
 

@@ -43,5 +43,16 @@ test.each([
   const checked = { operations: 480, of: 480, succeeded: 322 };
   const lines = verdictsOf({ ...scenario, checks, checked, verdicts: { ...scenario.verdicts, correct: 'violated' } });
   const said = lines.find(({ question }) => question === 'correct?')?.words;
-  expect(said?.split('all 480 operations checked, 322 of them succeeded')[1]).toBe(words);
+  expect(said?.split('; 480 operations recorded, 322 of them succeeded')[1]).toBe(words);
+});
+
+test.each([
+  ['valid', '; all 480 operations checked, '],
+  ['unknown', '; 480 operations recorded, '],
+])('only a valid history is called checked: %s', (verdict, words) => {
+  const [scenario] = sampleRun().scenarios as [ScenarioResult];
+  const checks = [{ checker: 'bank', workload: 'bank', verdict, operations: 480, durationMs: 1, counts: {} }];
+  const checked = { operations: 480, of: 480, succeeded: 322 };
+  const lines = verdictsOf({ ...scenario, checks, checked, verdicts: { ...scenario.verdicts, correct: verdict } });
+  expect(lines.find(({ question }) => question === 'correct?')?.words).toContain(words);
 });

@@ -150,7 +150,7 @@ function correctWords(scenario: ScenarioResult): string {
   const evidence =
     checked === undefined || own.every(({ hook }) => hook !== undefined)
       ? []
-      : [checkedWords(checked, scenario.subjects) + historyWords(scenario, checked)];
+      : [checkedWords(checked, scenario) + historyWords(scenario, checked)];
   const words = {
     valid: checked === undefined ? `${names} of ${formatCount(most)} operations` : names,
     violated: `the system failed a check of correctness: ${names}`,
@@ -190,11 +190,16 @@ function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOper
     : '';
 }
 
-/** Says how much was checked, such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
-export function checkedWords({ operations, of, succeeded }: CheckedOperations, subjects?: ScenarioResult['subjects']): string {
-  const share = operations === of ? `all ${formatCount(of)}` : `${formatCount(operations)} of ${formatCount(of)}`;
+/**
+ * Says how much was checked, such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. A checker
+ * that is undecided, or has stopped at a violation, has not checked them all.
+ */
+export function checkedWords({ operations, of, succeeded }: CheckedOperations, { subjects, verdicts }: ScenarioResult): string {
+  const isValid = verdicts.correct === 'valid';
+  const share =
+    operations === of ? `${isValid ? 'all ' : ''}${formatCount(of)}` : `${formatCount(operations)} of ${formatCount(of)}`;
   const { count, words } = refusalsOf(subjects);
-  return `${share} operations checked, ${formatCount(succeeded - count)} of them succeeded${words}`;
+  return `${share} operations ${isValid ? 'checked' : 'recorded'}, ${formatCount(succeeded - count)} of them succeeded${words}`;
 }
 
 function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
