@@ -3,7 +3,7 @@
 import { firstWhere } from '../../../runtime/bisect.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { type BalancesRead, type BankHistory, END, isUnanswered, type Timed } from './accounts.ts';
-import { type Annealing, energyOf, type Period, type Placed } from './stretch.ts';
+import { type Annealing, drawInstant, energyOf, type Period, type Placed } from './stretch.ts';
 import { addTo, move } from './sums.ts';
 
 /** Where between call and return a system usually applies an operation: in the middle, after a queue, or before a wait. */
@@ -96,6 +96,6 @@ function backdate(
     );
     if (best.count === done) return { read, at };
     const earliest = placed[best.count - 1]?.at ?? 0;
-    return { read, at: earliest + ((placed[best.count] as Placed).at - earliest) * (0.05 + 0.9 * random.float()) };
+    return { read, at: drawInstant(earliest, (placed[best.count] as Placed).at, random) };
   });
 }

@@ -84,7 +84,10 @@ export class Ledger {
    */
   refute(read: BalancesRead, maxSteps: number, trustsStart = true): Impossibility | undefined {
     if (this.#cleared.has(read)) return undefined;
-    const solve = ({ possible, missing }: Between): SearchOutcome => findSum(possible, missing, this.#effort, maxSteps);
+    const solve = ({ possible, missing }: Between): SearchOutcome => {
+      const found = findSum(possible, missing, this.#effort, { maxSteps });
+      return Array.isArray(found) ? 'found' : found;
+    };
     const sinceStart = this.#between(undefined, read);
     const alone = trustsStart ? solve(sinceStart) : 'found';
     if (alone === 'impossible') return unexplained(read, sinceStart);

@@ -11,8 +11,8 @@ import type { Effort } from '../deadline.ts';
 import { type BankHistory, isUnanswered, type Transfer } from './accounts.ts';
 import { guessOrder } from './first-guess.ts';
 import { findCoveredOrder } from './overdrafts.ts';
-import { type Annealing, energyOf, type Period, Stretch } from './stretch.ts';
-import { addTo } from './sums.ts';
+import { type Annealing, drawInstant, energyOf, type Period, Stretch } from './stretch.ts';
+import { addTo, findSum } from './sums.ts';
 
 // These numbers were chosen on simulated banks. Worse ones make the search slower, and never wrong.
 /** Inverse temperatures. At the first, right periods dissolve. At the second they form, and at the third they stay. */
@@ -27,6 +27,10 @@ const SWEEPS_PER_ROUND = 10;
 const WIDE_SHARE = 0.3;
 /** Maximum number of transfers from long ago that one attempt considers. */
 const MAX_BACKLOG = 200;
+/** From this round on, few errors remain that the acknowledged transfers can mend, so the others may be spent on them. */
+const FIRST_FILLING_ROUND = 9;
+/** Steps to find some of those that mend a period. */
+const FILL_STEPS = 20_000;
 /** Steps to find an order of a period's transfers without an overdraft. They take some milliseconds. */
 const COVER_STEPS = 200_000;
 
@@ -73,6 +77,7 @@ export class OrderSearch {
       const end = this.#findEndOfErrors(at, Math.min(last, at + 5 * attempt.reach + 8));
       const first = Math.max(1, at - random.integer(0, attempt.reach));
       this.#anneal(first, Math.min(last, end + random.integer(0, attempt.reach)), attempt, round);
+      if (round >= FIRST_FILLING_ROUND) for (let each = at; each <= end; each++) this.#fillFromBacklog(each, round);
       at = end;
       yield;
     }
@@ -117,6 +122,28 @@ export class OrderSearch {
     const wasOffered = new Set(offered);
     const others = this.#unused.filter((transfer) => !wasOffered.has(transfer));
     this.#unused = [...others, ...unused].sort((a, b) => a.calledAt - b.calledAt);
+  }
+
+  /** Mends a period with few unused transfers. Annealing seldom finds them, because each one alone is unlikely. */
+  #fillFromBacklog(at: number, round: number): void {
+    const period = this.#periodAt(at);
+    if (period.missing.every((amount) => amount === 0)) return;
+    const { random, effort } = this.#annealing;
+    const backlog = this.#unused.filter(({ calledAt }) => calledAt < period.at);
+    // Small sets come first, beginning with one whose amounts would be twice the mean.
+    const least = Math.ceil(sum(period.missing, Math.abs) / (4 * this.#annealing.meanAmount));
+    for (let maxSize = least; maxSize <= Math.min(backlog.length, 2 * least + round / 3); maxSize += Math.ceil(maxSize / 4)) {
+      const found = findSum(backlog, period.missing, effort, { maxSteps: FILL_STEPS, maxSize });
+      if (!Array.isArray(found)) continue;
+      const start = this.#periodAt(at - 1).at;
+      const added = found.map((transfer) => ({
+        transfer,
+        at: drawInstant(Math.max(start, transfer.calledAt), period.at, random),
+      }));
+      this.#periods[at] = { ...period, transfers: [...period.transfers, ...added], missing: period.missing.map(() => 0) };
+      this.#unused = this.#unused.filter((transfer) => !found.includes(transfer));
+      return;
+    }
   }
 
   /** An error weighs less among unanswered transfers, because they offer many ways to mend it. */

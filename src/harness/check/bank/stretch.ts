@@ -65,8 +65,15 @@ const SIZE_ENERGY = 0.2;
  * Without that, two equal reads hold each other in a wrong place.
  */
 const DISTANCE_ENERGY = 1.6;
-/** The least odds of an unanswered transfer in a period that it helps to explain. */
-const BACKLOG_ODDS = 0.3;
+/**
+ * The odds of an unanswered transfer are low, because the order has each only once and may need it later. They are high where much
+ * money is missing, as after an outage.
+ */
+const USUAL_ODDS = 0.05;
+const ODDS_IF_NEEDED = 3;
+/** The least odds of an unanswered transfer, however long ago it was called, that lowers the energy, or mends two accounts. */
+const ODDS_IF_HELPFUL = 0.003;
+const ODDS_IF_MENDING = 0.1;
 /** An instant whose weight is below e to the minus this is not drawn. */
 const NEGLIGIBLE = 12;
 
@@ -74,6 +81,11 @@ export function energyOf(missing: readonly number[], meanAmount: number): number
   let energy = 0;
   for (const amount of missing) if (amount !== 0) energy += 1 + (SIZE_ENERGY * Math.abs(amount)) / meanAmount;
   return energy;
+}
+
+/** Keeps away from the ends, so that the instant differs from those of its neighbours. */
+export function drawInstant(start: number, stop: number, random: Random): number {
+  return start + (stop - start) * (0.05 + 0.9 * random.float());
 }
 
 export class Stretch {
@@ -190,7 +202,9 @@ export class Stretch {
       const start = Math.max(earliest, this.#periodAt(at - 1).at);
       const stop = Math.min(latest, end);
       this.#energies[count] = energy;
-      this.#weights[count++] = isUnanswered ? this.#chanceOfUnanswered(transfer, start, stop, energy) : stop - start;
+      this.#weights[count++] = isUnanswered
+        ? this.#chanceOfUnanswered(transfer, start, stop, energy, Math.min(-paid, received) > amount)
+        : stop - start;
     }
     if (isUnanswered) {
       this.#energies[count] = 0;
@@ -205,18 +219,20 @@ export class Stretch {
     const period = this.#periodAt(moving.period);
     const stop = Math.min(latest, period.at);
     const start = Math.max(earliest, this.#periodAt(moving.period - 1).at);
-    moving.at = this.#drawInstant(start, stop);
+    moving.at = drawInstant(start, stop, this.#annealing.random);
     move(period.missing, transfer, -1);
   }
 
   /**
    * Returns the odds that an unanswered transfer takes effect in a span of time, against its never doing so. They fall with the
-   * time since its call. A system may also apply a backlog much later, so a transfer that helps always has a fair chance.
+   * time since its call. A system may also apply a backlog much later, so a transfer that helps always has a chance.
    */
-  #chanceOfUnanswered({ calledAt }: Transfer, start: number, stop: number, energy: number): number {
+  #chanceOfUnanswered({ calledAt }: Transfer, start: number, stop: number, energy: number, isNeeded: boolean): number {
     const { meanDuration } = this.#annealing;
     const chance = meanDuration / (meanDuration + start - calledAt) - meanDuration / (meanDuration + stop - calledAt);
-    return energy < 0 ? Math.max(chance, BACKLOG_ODDS) : chance;
+    const odds = chance * (isNeeded ? ODDS_IF_NEEDED : USUAL_ODDS);
+    if (energy >= 0) return odds;
+    return Math.max(odds, energy <= -2 ? ODDS_IF_MENDING : ODDS_IF_HELPFUL);
   }
 
   #drawRead(moving: MovingPeriod, coldness: number): void {
@@ -242,7 +258,7 @@ export class Stretch {
     moving.end = place - at;
     const start = moving.end > previous.end ? this.#transferAt(moving.end - 1).at : previous.at;
     const stop = moving.end < next.end ? this.#transferAt(moving.end).at : next.at;
-    moving.at = this.#drawInstant(Math.max(start, calledAt), Math.min(stop, returnedAt));
+    moving.at = drawInstant(Math.max(start, calledAt), Math.min(stop, returnedAt), this.#annealing.random);
     addTo(addTo(missing.fill(0), balances), previous.balances, -1);
     for (let member = previous.end; member < moving.end; member++) move(missing, this.#transferAt(member).transfer, -1);
     addTo(next.missing, missing, -1);
@@ -309,10 +325,5 @@ export class Stretch {
     let drawn = 0;
     while (drawn < count - 1 && (weights[drawn] as number) <= point) drawn++;
     return drawn;
-  }
-
-  /** Keeps away from the ends, so that rounding never makes two instants equal. */
-  #drawInstant(start: number, stop: number): number {
-    return start + (stop - start) * (0.05 + 0.9 * this.#annealing.random.float());
   }
 }

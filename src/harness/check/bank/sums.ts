@@ -28,13 +28,21 @@ export function addTo(balances: number[], amounts: readonly number[], direction:
   return balances;
 }
 
-/** Searches for a subset of `payments` that adds up to `change`, and gives up after about `maxSteps`. */
-export function findSum(
-  payments: readonly Payment[],
+export interface SumLimits {
+  readonly maxSteps: number;
+  /** Largest subset that is tried. Default: as many as the stack allows. */
+  readonly maxSize?: number;
+}
+
+/** Returns a subset of `payments` that adds up to `change`, or why there is none. */
+export function findSum<Each extends Payment>(
+  payments: readonly Each[],
   change: readonly number[],
   effort: Effort,
-  maxSteps: number,
-): SearchOutcome {
+  { maxSteps, maxSize = MAX_CHOSEN }: SumLimits,
+): Each[] | Exclude<SearchOutcome, 'found'> {
+  const chosen: Each[] = [];
+  let isCutShort = false;
   const until = effort.steps + maxSteps;
   const missing = [...change];
   // For each account, the payments into it and out of it, and the amount of those that are neither chosen nor ruled out.
@@ -62,12 +70,17 @@ export function findSum(
   const restAfter = ({ from, to, amount }: Payment): number =>
     amount * (amount + (missing[from] as number) - (missing[to] as number));
 
-  const choose = (chosen: number): SearchOutcome => {
+  const choose = (): SearchOutcome => {
     let tightest = 0;
     for (let account = 1; account < missing.length; account++) if (slackOf(account) < slackOf(tightest)) tightest = account;
     if (slackOf(tightest) === Number.POSITIVE_INFINITY) return 'found';
     if (slackOf(tightest) < 0) return 'impossible';
-    if (effort.steps > until || chosen === MAX_CHOSEN) return 'gave up';
+    if (effort.steps > until) return 'gave up';
+    // A payment mends two accounts at most.
+    if (chosen.length + missing.filter((amount) => amount !== 0).length / 2 > maxSize) {
+      isCutShort = true;
+      return 'impossible';
+    }
     // The set needs one of these payments. Try the sets with the first, then those with the second but not the first, and so on.
     const all = ((missing[tightest] as number) > 0 ? inflows : outflows).get(tightest) ?? [];
     const candidates = all.filter((payment) => free.has(payment)).sort((a, b) => restAfter(a) - restAfter(b));
@@ -78,12 +91,16 @@ export function findSum(
       if (tried.some(({ from, to, amount }) => from === payment.from && to === payment.to && amount === payment.amount)) continue;
       tried.push(payment);
       move(missing, payment, -1);
-      const outcome = choose(chosen + 1);
+      chosen.push(payment);
+      const outcome = choose();
       if (outcome !== 'impossible') return outcome;
+      chosen.pop();
       move(missing, payment);
     }
     for (const payment of candidates) setFree(payment, true);
     return 'impossible';
   };
-  return choose(0);
+  const outcome = choose();
+  if (outcome === 'found') return chosen;
+  return isCutShort ? 'gave up' : outcome;
 }
