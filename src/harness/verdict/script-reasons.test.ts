@@ -48,6 +48,7 @@ test.each([
   ['HTTP_500', 'rate<0.3', []],
   ['GRAPHQL_ERROR', 'rate<0.01', ['too-many-failures']],
   ['GRAPHQL_ERROR', 'rate<=1', []],
+  ['JSON_RPC_ERROR', 'rate<0.01', ['too-many-failures']],
 ])('a fifth of the requests with %s, beside http_req_failed %s, gives %j', (code, threshold, kinds) => {
   const counted = countedScenario({ tries: [ENDED, request(code, { ok: 80 })] });
   const thresholds = [{ ...OWN, metric: 'http_req_failed', threshold, observed: 0, passed: true }];

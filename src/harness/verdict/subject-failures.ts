@@ -99,7 +99,7 @@ export function withoutUnfinished(period: Period): Period {
 }
 
 /** The failures that follow a successful status, so that `http_req_failed` does not count them. */
-const AFTER_STATUS = /^(?:GRAPHQL_ERROR|STREAM_ERROR|TRUNCATED_STREAM|UNEXPECTED_REDIRECT|WS_CLOSED)$/;
+const AFTER_STATUS = /^(?:GRAPHQL_ERROR|JSON_RPC_ERROR|STREAM_ERROR|TRUNCATED_STREAM|UNEXPECTED_REDIRECT|WS_CLOSED)$/;
 
 function unseenByK6(period: Period): Period {
   return { ...period, failures: period.failures.filter(({ code }) => AFTER_STATUS.test(code)) };

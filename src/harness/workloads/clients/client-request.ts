@@ -140,7 +140,7 @@ export class ClientRequest implements HopOptions {
     const { graphql, allowErrors } = this.options;
     hints.addMissingValue(name, this.#missingValue);
     if (this.stream?.hint !== undefined) hints.add(name, this.stream.hint);
-    const mayHaveErrors = outcome === 'ok' && (graphql ?? allowErrors) === undefined && outgoing.isGraphql;
+    const mayHaveErrors = outcome === 'ok' && (graphql ?? allowErrors) === undefined && outgoing.callProtocol === 'graphql';
     if (mayHaveErrors && mentionsErrors(body) && hasGraphqlErrors(body.toString())) hints.add(name, GRAPHQL_HINT);
   }
 

@@ -51,7 +51,10 @@ export interface RequestOptions {
    * fails if it has errors and no data.
    */
   readonly graphql?: boolean;
-  /** Lets a response succeed although it has GraphQL errors and no data, or is a stream that ends with an error. Default false. */
+  /**
+   * Lets a response succeed although it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with an
+   * error. Default false.
+   */
   readonly allowErrors?: boolean;
   /** An earlier name of the request, by which thresholds and the gate's lists may still select it. */
   readonly formerName?: string;

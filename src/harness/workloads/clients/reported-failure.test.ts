@@ -8,6 +8,8 @@ const QUERY = '{"query":"query Cart { cart { id } }"}';
 const JSON_TYPE = { 'content-type': 'application/json' };
 const SSE = { 'content-type': 'text/event-stream' };
 const NO_DATA = '{"data":null,"errors":[{"message":"no database"}]}';
+const CALL = '{"jsonrpc":"2.0","id":1,"method":"getCart"}';
+const CALL_ERROR = '{"jsonrpc":"2.0","id":1,"error":{"code":-32603,"message":"no database"}}';
 
 async function serve(headers, reply) {
   const server = await httpServer((_, response) => response.writeHead(200, headers).end(reply));
@@ -39,6 +41,13 @@ const CASES = [
   ['GraphQL errors beside data', '/api', QUERY, JSON_TYPE, '{"data":{"a":1,"b":null},"errors":["no"]}', 'ok'],
   ['null without errors', '/api', QUERY, JSON_TYPE, '{"data":{"cart":null},"errors":[]}', 'ok'],
   ['the list of errors of another API', '/reports', '{"query":"red mug"}', JSON_TYPE, NO_DATA, 'ok'],
+  ['a JSON-RPC error', '/rpc', CALL, JSON_TYPE, CALL_ERROR, 'JSON_RPC_ERROR'],
+  ['a JSON-RPC error in a batch', '/rpc', `[${CALL}]`, JSON_TYPE, `[{"id":2,"result":1},${CALL_ERROR}]`, 'JSON_RPC_ERROR'],
+  ['a JSON-RPC error as an event', '/mcp', CALL, SSE, `event: message\ndata: ${CALL_ERROR}\n\n`, 'JSON_RPC_ERROR'],
+  ['a result of JSON-RPC 1.0', '/rpc', CALL, JSON_TYPE, '{"id":1,"result":null,"error":null}', 'ok'],
+  ['a JSON-RPC result that tells of an error', '/rpc', CALL, JSON_TYPE, '{"id":1,"result":{"error":"no"}}', 'ok'],
+  ['no response to a JSON-RPC notification', '/rpc', CALL, JSON_TYPE, '', 'ok'],
+  ['a stored JSON-RPC message', '/messages', `{"message":${CALL}}`, JSON_TYPE, CALL_ERROR, 'ok'],
   ['events that end with an error', '/chat', '', SSE, 'data: a\n\nevent: error\ndata: busy\n\n', 'STREAM_ERROR'],
   [
     'lines that end with an error',
@@ -62,6 +71,12 @@ test.each(Object.keys(SENDERS).flatMap((sender) => CASES.map((each) => [sender, 
 
 test.for(['the workload http', 'a flow'])('%s accepts them with allowErrors', async (sender) => {
   expect(await SENDERS[sender](await serve(JSON_TYPE, NO_DATA), QUERY, { allowErrors: true })).toBe('ok');
+  expect(await SENDERS[sender](await serve(JSON_TYPE, CALL_ERROR), CALL, { allowErrors: true })).toBe('ok');
+});
+
+test('a JSON-RPC error is quoted with its code', async () => {
+  const url = await serve(JSON_TYPE, CALL_ERROR);
+  expect(await sendOnce({ kind: 'http', url, method: 'POST', body: CALL })).toMatchObject({ message: 'no database (-32603)' });
 });
 
 test('a query in the URL is recognised', async () => {

@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { known } from '../../../runtime/assert.ts';
-import { isGraphqlRequest } from '../clients/graphql.ts';
+import { findCallProtocol } from '../clients/call-protocol.ts';
 import { watchBody } from '../clients/reported-failure.ts';
 import { autocannon as executor } from '../executors/autocannon.ts';
 import { hasExecutor } from '../executors/executor-kind.ts';
@@ -47,7 +47,7 @@ export function prepareAutocannon(request: ValidHttp, context: DriverContext): S
       `the load ${name} is for autocannon`,
     );
     const { method, headers } = request;
-    const sent = { isGraphql: isGraphqlRequest(request.url, bytesOf(request.body)) };
+    const sent = { callProtocol: findCallProtocol(request.url, bytesOf(request.body)) };
     const watch = (given: Headers) => (request.allowErrors === true ? undefined : watchBody(sent, given));
     const clients = new Set<AutocannonClient>();
     let left = connections;

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { GRAPHQL_ERROR } from '../clients/graphql.ts';
+import { JSON_RPC_ERROR } from '../clients/json-rpc.ts';
 import { STREAM_ERROR, TRUNCATED_STREAM } from '../clients/stream-times.ts';
 import { codesOfFunctions } from '../request-options.ts';
 import type { CodeQuestion, ErrorCodes } from '../workload-kind.ts';
@@ -10,7 +11,7 @@ import { REDIRECT_FAILED } from './redirect-rules.ts';
 
 const HTTP_CODES = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
 /** The failures that a successful response may report in its body. */
-const BODY_CODES = [GRAPHQL_ERROR, STREAM_ERROR, TRUNCATED_STREAM];
+const BODY_CODES = [GRAPHQL_ERROR, JSON_RPC_ERROR, STREAM_ERROR, TRUNCATED_STREAM];
 /** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
 const LIBRARY_CODES =
   /^(ERR_|UND_ERR_|EAI_|UNABLE_TO_|INVALID_(CA|PURPOSE)$|ENOTFOUND$|HOSTNAME_MISMATCH$|PATH_LENGTH_EXCEEDED$)|(^|_)(CERT|CRL)(_|$)|Error$/;

@@ -72,7 +72,10 @@ export interface HttpWorkload extends HttpTransportOptions {
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation. Default false. */
   readonly followRedirects?: boolean;
-  /** Lets a response succeed although it has GraphQL errors and no data, or is a stream that ends with an error. Default false. */
+  /**
+   * Lets a response succeed although it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with an
+   * error. Default false.
+   */
   readonly allowErrors?: boolean;
   /**
    * Checks a response with an expected status. If the check throws, or returns false, null, 0, NaN or a text that says

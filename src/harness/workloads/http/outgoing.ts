@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
 import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
-import { isGraphqlRequest } from '../clients/graphql.ts';
+import { type CallProtocol, findCallProtocol } from '../clients/call-protocol.ts';
 import { findMissingValue } from '../hints.ts';
 import type { RequestLine } from '../operation.ts';
 import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
@@ -39,7 +39,7 @@ export class Outgoing {
   readonly #parts: RequestParts;
   #text: RequestText | undefined = undefined;
   #secrets: readonly string[] | undefined = undefined;
-  #isGraphql: boolean | undefined = undefined;
+  #callProtocol: CallProtocol | undefined = undefined;
   /** The result of `findMissingValue`, or null before its first call. */
   #missingValue: string | null | undefined = null;
 
@@ -87,9 +87,9 @@ export class Outgoing {
     return !(this.#given.body instanceof Readable);
   }
 
-  get isGraphql(): boolean {
+  get callProtocol(): CallProtocol {
     const { path, body } = this.#given;
-    return (this.#isGraphql ??= isGraphqlRequest(path, Buffer.isBuffer(body) ? body : undefined));
+    return (this.#callProtocol ??= findCallProtocol(path, Buffer.isBuffer(body) ? body : undefined));
   }
 
   /** @param path includes the query. Default: the request stays as it is */
