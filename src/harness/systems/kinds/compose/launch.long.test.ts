@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Clock, systemClock } from '../../../../runtime/clock.ts';
 import { Random } from '../../../../runtime/random.ts';
+import { findDeaths } from '../../../faults/members/member-failures.ts';
 import { freePorts, releasePorts } from '../../members/free-ports.ts';
 import { ContainerSwitch } from '../../docker/container-switch.ts';
 import { SystemWatch } from '../../watch.ts';
@@ -283,6 +284,34 @@ describe.skipIf(problem !== undefined)('with any version', () => {
     async () => {
       writeServices({ api: { run: serving(80) }, dead: { run: 'exit 3', expose: [81] } });
       await expect(launch(compose('compose.yaml', { api: 80 }))).rejects.toThrow(/dead ended .*exit code 3/);
+    },
+  );
+
+  test(
+    'if the scenario only lists ports, each server that ends after the launch has died, listed or not',
+    { tags: 'nightly', timeout: TIMEOUT_MS },
+    async () => {
+      const mortal = (code: number): string =>
+        `exec node -e "require('http').createServer((_, r) => r.end('bye', () => process.exit(${code}))).listen(80)"`;
+      writeServices({
+        api: { run: mortal(3) },
+        unlisted: { run: mortal(4), expose: [80] },
+        restarted: { run: mortal(5), expose: [80], restart: 'always' },
+        quiet: { run: mortal(0), expose: [80] },
+        seed: { run: 'echo seeded' },
+      });
+      const { system, ask, eventsOf } = await launch(compose('compose.yaml', { api: 80 }));
+      expect(findDeaths(system.events)).toEqual([]);
+      for (const member of ['api', 'unlisted', 'restarted', 'quiet']) {
+        expect(await ask(member)).toBe('bye');
+        await expect.poll(() => eventsOf(member), PATIENT).toContain('exited');
+      }
+      expect(findDeaths(system.events).map(({ reason }) => reason)).toEqual([
+        'api ended by itself (exit code 3)',
+        'unlisted ended by itself (exit code 4)',
+        'restarted ended by itself (exit code 5)',
+        'quiet ended by itself (exit code 0)',
+      ]);
     },
   );
 

@@ -10,7 +10,13 @@ import type { ProcessEnd } from '../../members/process-handle.ts';
 import type { SystemEvent } from '../../running-system.ts';
 import { type ComposeMemberOptions, ComposeServiceMember } from './member.ts';
 
-function fakeMember({ isReady = true, isBystander = false, restart = 'no', readyWithin = 60_000 }) {
+function fakeMember({
+  isReady = true,
+  isBystander = false,
+  restart = 'no',
+  readyWithin = 60_000,
+  portsFrom = isReady ? undefined : 'ports',
+}) {
   const folder = makeTemporaryFolder('test');
   const [events, notes]: [SystemEvent[], string[]] = [[], []];
   let exit = (_end: ProcessEnd): void => {};
@@ -32,7 +38,7 @@ function fakeMember({ isReady = true, isBystander = false, restart = 'no', ready
   const member = new ComposeServiceMember({
     member: { name: 'db', endpoint: '' },
     service: { readyWithin, stop: { signal: 'SIGTERM', grace: 1_000 } },
-    outline: { isBystander, ports: [], portsFrom: isReady ? undefined : 'ports', settings: { ready: () => isReady } },
+    outline: { isBystander, ports: [], portsFrom, settings: { ready: () => isReady } },
     isFront: false,
     container: {
       created: { Config: {}, HostConfig: { RestartPolicy: { Name: restart } } },
@@ -63,6 +69,19 @@ test('a service that exits with 0 before it is ready counts as started, and no f
   expect(events).toMatchObject([{ type: 'exited', expected: true, mayBeDone: true }]);
   expect(notes).toEqual([expect.stringContaining('give it `job: true`')]);
   expect(() => member.assertWasSound()).toThrow('db had already ended by itself');
+});
+
+test.for([
+  ['ports', false],
+  ['expose', false],
+  ['image', false],
+  ['image of another program', true],
+  [undefined, true],
+])('a ready service with a port from %s exits with 0, and is taken for a job: %s', async ([portsFrom, expected]) => {
+  const { member, events, exit } = fakeMember({ portsFrom });
+  await member.start();
+  exit(0);
+  await vi.waitFor(() => expect(events).toMatchObject([{ type: 'started' }, { type: 'exited', expected }]));
 });
 
 test('a service that fails before it is ready fails the start', async () => {

@@ -285,8 +285,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #excuseFor({ how }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
     // A service may be a one-off job, such as one that fills a database, although the compose file does not mark it as a job.
-    // A published port says that it is a server only if it has listened there. Test runners publish the port of their report.
-    const isServer = outline.portsFrom === 'scenario' || (outline.portsFrom === 'ports' && this.#isLaunched);
+    // A port says that it is a server only if it has become ready. Test runners publish the port of their report.
+    const hasOwnPort = outline.portsFrom !== undefined && outline.portsFrom !== 'image of another program';
+    const isServer = outline.portsFrom === 'scenario' || (hasOwnPort && this.#isLaunched);
     const looksLikeJob = outline.settings.job === undefined && !isFront && !isServer;
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
     if (looksLikeJob && staysDown && how === 'exit code 0')
