@@ -43,7 +43,7 @@ async function judge(run: ComputedRun): Promise<ScenarioResult> {
   options.onStep(run.histories.files.length > 0 ? 'checking the history' : 'computing the result', 'checking');
   const historyFiles = run.histories.files.map((path) => relative(options.folder, path));
   const failures = [...(await withCauses(generators.failures, agents)), ...watch.diskFailures];
-  measured.invalid.push(...failures, ...agentProblems(agents));
+  measured.invalid.push(...failures, ...agentProblems(agents), ...(system.blindSpots ?? []));
   // A failed teardown fails the run, but does not make its measurements invalid.
   if (run.teardownProblem !== undefined) failures.push(run.teardownProblem);
   const judged = resultOf(scenario, {

@@ -25,6 +25,8 @@ export interface PodServiceOptions {
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
   readonly onNote: (note: string) => void;
+  /** Called if the last list of pods fails. That list makes up for any earlier gap, because it has the counts of restarts. */
+  readonly onBlindSpot: (reason: string) => void;
 }
 
 const POLL_INTERVAL_MS = 20;
@@ -141,13 +143,13 @@ export class PodService {
 
   /** Lists the pods a last time, for `limitMs` at most, and stops watching. Never rejects. */
   async stop(limitMs: number): Promise<void> {
-    const { name, members, clock, onNote } = this.#options;
+    const { name, members, clock, onBlindSpot } = this.#options;
     const cancel = clock.schedule(limitMs, () => this.#watch.stop());
     if (this.#isFound)
       await this.#watch
         .refresh()
         .catch(() =>
-          onNote(
+          onBlindSpot(
             `exits and restarts of ${name} may have been missed: the API server did not respond at the end. Check the restarts with \`kubectl get pods\``,
           ),
         );

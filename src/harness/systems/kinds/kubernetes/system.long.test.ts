@@ -188,3 +188,23 @@ test('a run has Chaos Mesh cut a pod off and slow it, and proves it', async () =
   ]);
   expect([...api.chaos.names]).toEqual([]);
 });
+
+test('a run is INVALID if the server cannot say at its end whether a member has died', async () => {
+  const workload = { kind: 'http', url: '/' } as const;
+  const scenario = {
+    name: 'workloads',
+    description: 'For a test.',
+    system: kubernetes({ services: { api: { ...API, address: api.address } } }),
+    warmup: '0s',
+    loads: { load: { executor: 'shared-iterations', vus: 1, iterations: 1, workload } },
+  } as const;
+  const result = await runScenario(validateScenario(scenario, 'workloads'), {
+    folder,
+    seed: 1,
+    clock: systemClock,
+    signal: new AbortController().signal,
+    onStep: (_, stage) => void (api.isSilent ||= stage === 'loading'),
+    onProgress: () => {},
+  });
+  expect(result.invalid).toEqual([expect.stringMatching(/^exits and restarts of api may have been missed/)]);
+});

@@ -48,6 +48,7 @@ export class KubernetesSystem implements RunningSystem {
   readonly seen: readonly PodMember[];
   readonly metrics: Launched['metrics'];
   readonly notes: string[] = [];
+  readonly blindSpots: string[] = [];
   readonly disconnecting: Parts['disconnecting'];
   readonly packetDelay: Parts['packetDelay'];
   readonly processes: ProcessControl = {
@@ -82,7 +83,8 @@ export class KubernetesSystem implements RunningSystem {
     this.seen = all.map(({ id }) => new PodMember({ ...common, id, logFile: join(logFolder, `${id}.log`), readsLogs, onEvent }));
     this.metrics = Object.entries(system.services).flatMap(([name, settings]) => {
       const members = this.seen.filter((_, at) => all[at]?.service === name);
-      const service = new PodService({ ...common, name, settings, members, signal, onStep });
+      const onBlindSpot = (reason: string): void => void this.blindSpots.push(reason);
+      const service = new PodService({ ...common, name, settings, members, signal, onStep, onBlindSpot });
       this.#services.push(service);
       for (const member of members)
         this.#controls.set(member.id, new MemberControl({ member, service, access, killers, mayDelete: by !== 'kill', clock }));
