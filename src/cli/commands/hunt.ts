@@ -85,7 +85,7 @@ export const hunt: CommandDefinition<typeof OPTIONS> = {
 
 A hunt runs the load again and again with different faults. Each of these runs is called a try.
 
-Exit codes: 95 a correctness check failed, 99 a service exited or did not recover, 0 nothing was found, 96 nothing was tested, or a try stayed undecided.
+Exit codes: 95 a correctness check failed, 99 a service exited or did not recover, 0 nothing was found, 96 nothing was tested, a try stayed undecided, or an operation fails without any fault.
 
 Examples:
   windtunnel hunt compose.yaml --script load.js --budget 10m

@@ -59,6 +59,16 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     expect(read('results/resilience/*/compose.scenario.ts').replace("'../../..'", "'.'")).toBe(read('saved.ts'));
   });
 
+  test.for([
+    ['resilience', '--rate=300/min', '--only=slow'],
+    ['hunt', '--budget=1s', '--duration=10s', '--faults=latency', '--vus=1'],
+  ] as const)('%s does not pass if the server always fails on an operation', { tags: 'nightly' }, async ([command, ...args]) => {
+    writeFileSync(join(folder.path, 'compose.yaml'), read('compose.yaml').replace('403', '500'));
+    const output = await ask(command, 96, '--openapi=/openapi.json', ...args);
+    expect(output.replaceAll(/\s+/g, ' ')).toContain("Repair the server, or add --exclude 'GET /audits'");
+    expect(output).toContain('undecided: the server fails without any fault');
+  });
+
   test('gate builds each side, and leaves out an operation that fails in both', { tags: 'nightly' }, async () => {
     const write = (name: string, text: string) => writeFileSync(join(folder.path, name), text);
     const project = parse(read('compose.yaml')) as { services: { api: { command: string[] } } };

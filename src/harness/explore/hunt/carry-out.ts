@@ -29,6 +29,7 @@ import { attemptWrite } from '../../run/display/attempt-write.ts';
 import { asArgument, createFile } from '../../inputs/source/scenario-file.ts';
 import type { Inputs } from '../../inputs/inputs.ts';
 import { type LoadedInputs, loadInputs, printCoverage, refuseTestScenario } from '../../inputs/load-inputs.ts';
+import { askAboutBroken } from '../../inputs/openapi/left-out-lines.ts';
 import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { judgeHunt } from './questions.ts';
@@ -97,6 +98,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
     scenario: target.valid.name,
     space,
     notDrawn,
+    openQuestions: askAboutBroken(inputs.flow?.leftOut),
     clock,
     signal,
     play(plan, announced) {

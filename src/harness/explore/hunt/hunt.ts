@@ -11,7 +11,7 @@ import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { describeFault, describeLoadSizes } from './describe-plan.ts';
 import { answerHunt, findOpenTry, planHunt } from './questions.ts';
-import type { PlannedQuestion } from '../../result/parts/questions.ts';
+import type { PlannedQuestion, Question } from '../../result/parts/questions.ts';
 
 /** The facts about a try (one run of the hunt) that are known before it runs. */
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
@@ -20,6 +20,8 @@ export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'
   readonly space: SearchSpace;
   /** The kinds of faults that the user has named. Default: none. */
   readonly kinds?: readonly string[] | undefined;
+  /** The questions that were left open before the search began. Default: none. */
+  readonly openQuestions?: readonly Question[] | undefined;
   /** Time after which the search begins no further try. */
   readonly budgetMs: number;
   /** Time after which shrinking begins no further try, counted from the start of shrinking. */
@@ -205,7 +207,7 @@ class Hunter {
       tries: [...this.#tries],
       ...(this.#failure && { failure: structuredClone(this.#failure) }),
     };
-    return { ...soFar, questions: answerHunt(soFar, this.#planned) };
+    return { ...soFar, questions: [...answerHunt(soFar, this.#planned), ...(this.#options.openQuestions ?? [])] };
   }
 }
 

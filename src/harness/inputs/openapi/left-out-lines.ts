@@ -1,6 +1,7 @@
 // Says which operations a load leaves out, in one line for each reason.
 
 import { quoteShellWord } from '../../../runtime/shell-word.ts';
+import type { Question } from '../../result/parts/questions.ts';
 import type { LeftOutOperation } from './operations.ts';
 
 const MAX_NAMED = 3;
@@ -30,7 +31,26 @@ export function describeLeftOut(leftOut: readonly LeftOutOperation[], listsAll =
 export function describeBroken(broken: readonly LeftOutOperation[]): string[] {
   if (broken.length === 0) return [];
   const names = broken.map(({ operation, serverError }) => `${operation} (${serverError})`).join(', ');
-  const flags = broken.map(({ operation }) => `--exclude ${quoteShellWord(operation)}`).join(' ');
   const [stays, them] = broken.length === 1 ? ['stays', 'it'] : ['stay', 'them'];
-  return [`The server fails on ${names}, which ${stays} in the load. To leave ${them} out, add ${flags}`];
+  return [`The server fails on ${names}, which ${stays} in the load. To leave ${them} out, add ${writeExcludes(broken)}`];
+}
+
+/**
+ * For the commands that inject faults. They leave out an operation on which the server fails, because no fault can break it. But
+ * they must not pass, unless the user has excluded it.
+ */
+export function askAboutBroken(leftOut: readonly LeftOutOperation[] = []): Question[] {
+  const broken = leftOut.filter(({ serverError }) => serverError !== undefined);
+  return broken.map(({ operation, serverError }) => ({
+    topic: 'left-out operation',
+    name: operation,
+    answer: 'not answered',
+    summary: 'the server fails without any fault',
+    reason: `the server fails on ${operation} (${serverError}), so no fault was tested on it`,
+    remedy: `Repair the server, or add ${writeExcludes(broken)}`,
+  }));
+}
+
+function writeExcludes(operations: readonly LeftOutOperation[]): string {
+  return operations.map(({ operation }) => `--exclude ${quoteShellWord(operation)}`).join(' ');
 }

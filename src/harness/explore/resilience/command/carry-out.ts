@@ -37,6 +37,7 @@ import { loadInputs } from '../../../inputs/load-inputs.ts';
 import { createPlayer } from './play.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder, DEFAULT_RECOVERY_MS } from './target.ts';
 import { finishReports, saveResult } from './write-reports.ts';
+import { askAboutBroken } from '../../../inputs/openapi/left-out-lines.ts';
 import { exitCodeOf, withoutRows } from '../questions.ts';
 
 export interface ResilienceOrder extends TargetOrder {
@@ -104,18 +105,22 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     say('interrupted: stopping, and keeping the finished tests (press Ctrl-C again to exit at once)'),
   );
   const { signal } = interruption;
-  const resultOf = (matrix: Matrix, status: Resilience['status']): Resilience => ({
-    ...heading(target.valid.name, status),
-    timeoutMs: target.timeoutMs,
-    recoveryMs: target.recoveryMs,
-    ...matrix,
-    ...(compose && { notes: [...composeNotes(compose, matrix, status), ...warnings.map((warning) => `OpenAPI: ${warning}.`)] }),
-    ...(inputs.flow && { operationCount: inputs.flow.operations.filter((name) => matrix.operations.includes(name)).length }),
-    ...(leftOut.length > 0 && {
-      leftOut: [...(matrix.leftOut ?? []), ...leftOut.map(({ operation, reason }) => ({ operation, reason }))],
-    }),
-    exitCode: exitCodeOf(matrix, status !== 'complete'),
-  });
+  const resultOf = (matrix: Matrix, status: Resilience['status']): Resilience => {
+    const questions = [...(matrix.questions ?? []), ...askAboutBroken(leftOut)];
+    return {
+      ...heading(target.valid.name, status),
+      timeoutMs: target.timeoutMs,
+      recoveryMs: target.recoveryMs,
+      ...matrix,
+      ...(compose && { notes: [...composeNotes(compose, matrix, status), ...warnings.map((warning) => `OpenAPI: ${warning}.`)] }),
+      ...(inputs.flow && { operationCount: inputs.flow.operations.filter((name) => matrix.operations.includes(name)).length }),
+      ...(leftOut.length > 0 && {
+        leftOut: [...(matrix.leftOut ?? []), ...leftOut.map(({ operation, reason }) => ({ operation, reason }))],
+      }),
+      questions,
+      exitCode: exitCodeOf({ ...matrix, questions }, status !== 'complete'),
+    };
+  };
 
   systemKind(target.valid.system).noteExposure?.(target.valid.system, say);
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { describeCoverage } from '../../coverage.ts';
-import { describeBroken } from '../left-out-lines.ts';
+import { askAboutBroken, describeBroken } from '../left-out-lines.ts';
 import { createOpenApiFlow } from '../openapi-flow.ts';
 import { settleFlow } from './settle-flow.ts';
 
@@ -66,6 +66,8 @@ test.each([
 ])('an operation that fails with %s returns to the load as broken: %s', async (code, isBroken) => {
   const flow = await settle(() => true, '', code);
   expect(flow.withBroken().operations.includes('POST /jobs')).toBe(isBroken);
+  const open = { name: 'POST /jobs', answer: 'not answered', remedy: "Repair the server, or add --exclude 'POST /jobs'" };
+  expect(askAboutBroken(flow.leftOut)).toMatchObject(isBroken ? [open] : []);
 });
 
 test('the line about broken operations has the flags that leave them out', () => {
