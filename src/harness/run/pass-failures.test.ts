@@ -9,7 +9,18 @@ test.for<[string, object, object, unknown[]]>([
   ['does not if an outside server was blocked', { ok: 50 }, { outside: {} }, []],
 ])('work that is lost in the survey %s', ([, tries, more, reasons]) => {
   const entry = { effect: effectOf(), expected: 10, done: 8, missing: 2, twice: 0, failed: 2, isActive: false };
-  const ledger = { entries: [entry], waitedMs: 30_000 };
+  const ledger = { entries: [entry], unsteady: [], waitedMs: 30_000 };
   const { failures } = judgeSurveyPass({ ...countedScenario({ tries: [tries] }), ledger, ...more });
   expect(failures.map(({ reason }) => reason)).toEqual(reasons);
+});
+
+test('work that may be lost in the survey leaves the run undecided', () => {
+  const unsteady = [{ from: 'worker', name: 'POST /receipts', count: 42, failed: 8, isActive: false }];
+  const { failures } = judgeSurveyPass({
+    ...countedScenario({ tries: [{ ok: 50 }] }),
+    ledger: { entries: [], unsteady, accepted: 50 },
+  });
+  expect(failures).toMatchObject([
+    { exitCode: 96, reason: expect.stringMatching(/^in the survey, `worker` may have lost work/) },
+  ]);
 });

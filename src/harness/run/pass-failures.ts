@@ -28,7 +28,7 @@ export interface SurveyReasons {
 export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
   const failures = blameForDeaths('survey', result.casualties ?? []);
   const loadFailures: string[] = [];
-  const reasons = reasonsFor(result).filter(blamesSystem);
+  const reasons = reasonsFor(result).filter((reason) => blamesSystem(reason) || isAboutWork(reason));
   // Jobs may also fail because the short load is too high, or because a service behind the worker needs a blocked server.
   const canJudgeWork = reasons.every(isAboutWork) && result.outside === undefined;
   for (const reason of reasons) {

@@ -41,3 +41,25 @@ test.for([
 ])('the verdict if %s', ([, work, more, codes]) => {
   expect(decideInWords(withWork(work, more)).map((text) => Number.parseInt(text))).toEqual(codes);
 });
+
+test('an error that a worker logs after the load counts too', () => {
+  const scenario = withWork({ missing: 2 });
+  expect(decideInWords({ ...scenario, ledger: { ...scenario.ledger, loggedErrors: ['worker'] } })).toEqual([
+    expect.stringMatching(/^99 /),
+  ]);
+});
+
+test.for([
+  ['some got errors', { failed: 8 }, {}, [/^96 `worker` may have lost work: .* 42 times for 50 requests, and it failed 8 times/]],
+  ['the worker logged an error', {}, logsError, [/^96 .* and the worker logged an error/]],
+  ['another service logged an error', { from: 'mailer' }, logsError, []],
+  ['there was no error', {}, {}, []],
+  ['they go on', { failed: 8, isActive: true }, {}, []],
+  ['verify holds', { failed: 8 }, verified, []],
+  ['a fault explains the errors', { failed: 8, hasFault: true }, {}, []],
+  ['the scenario lists other effects', { failed: 8 }, { configuration: { backgroundWork: { effects: [effectOf()] } } }, []],
+])('the verdict on writes without a steady ratio, if %s', ([, { hasFault, ...counts }, more, sentences]) => {
+  const unsteady = [{ from: 'worker', name: 'POST /receipts', count: 42, isActive: false, ...counts }];
+  const scenario = withWork({ hasFault }, { ledger: { entries: [], unsteady, accepted: 50 }, ...more });
+  expect(decideInWords(scenario)).toEqual(sentences.map((each) => expect.stringMatching(each)));
+});

@@ -2,20 +2,20 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { isStore } from '../observe/findings/service-names.ts';
-import { isUnfinished } from '../observe/ledger/ledger-findings.ts';
+import { isUnfinished, mayBeLost } from '../observe/ledger/ledger-findings.ts';
 import { selectWorst } from '../observe/ledger/ledger-sentences.ts';
 import { isVerified } from '../result/evidence.ts';
-import { isExact, type LedgerEntry } from '../result/parts/ledger.ts';
+import { isExact, type LedgerEntry, type LedgerResult } from '../result/parts/ledger.ts';
 import type { Reason, ReasonOf } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { canBeJudged } from './recovery-evidence.ts';
 
-type WorkReason = ReasonOf<'unfinished-work'>;
+type WorkReason = ReasonOf<'unfinished-work' | 'doubtful-work'>;
 
 export function isAboutWork(reason: Reason): reason is WorkReason {
-  return reason.kind === 'unfinished-work' || reason.kind === 'repeated-work';
+  return reason.kind === 'unfinished-work' || reason.kind === 'repeated-work' || reason.kind === 'doubtful-work';
 }
 
 /**
@@ -34,11 +34,23 @@ export function judgeBackgroundWork(scenario: ScenarioResult): WorkReason[] {
   const { backgroundWork } = scenario.configuration as Partial<ValidScenario>;
   const hasWaited = faults.length > 0 || ledger.waitedMs >= (backgroundWork?.drainTimeout ?? DRAIN_TIMEOUT_MS.healthy);
   const exact = ledger.entries.filter(({ effect }) => isExact(effect));
-  const report = (kind: WorkReason['kind'], count: (entry: LedgerEntry) => number): WorkReason[] =>
+  const report = (kind: 'unfinished-work' | 'repeated-work', count: (entry: LedgerEntry) => number): WorkReason[] =>
     selectWorst(exact, count).map((entry) => ({ kind, exitCode: EXIT.thresholds, entry: ledger.entries.indexOf(entry) }));
-  return [
+  const certain = [
     ...report('unfinished-work', (entry) => (hasWaited && isUnfinished(entry, scenario) ? entry.missing : 0)),
     // Without a fault, further writes may only show that some requests have more work than others.
     ...report('repeated-work', (entry) => (faults.length > 0 && !isRepeatVerified(entry, scenario) ? entry.twice : 0)),
   ];
+  return certain.length > 0 ? certain : doubtUnsteadyWork(ledger, scenario);
+}
+
+/**
+ * 42 writes for 50 requests are right if only some requests need that write. With errors, they may as well be 8 lost jobs, and only
+ * `verify` can tell. Under faults, a sound worker has errors too. If the scenario lists the effects, no other ratio is learned.
+ */
+function doubtUnsteadyWork({ unsteady }: LedgerResult, scenario: ScenarioResult): WorkReason[] {
+  const { backgroundWork } = scenario.configuration as Partial<ValidScenario>;
+  if (scenario.faults.length > 0 || backgroundWork?.effects !== undefined || isVerified(scenario)) return [];
+  const write = unsteady.findIndex((each) => mayBeLost(each, scenario));
+  return write === -1 ? [] : [{ kind: 'doubtful-work', exitCode: EXIT.invalid, write }];
 }

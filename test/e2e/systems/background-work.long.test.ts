@@ -7,6 +7,7 @@ import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { Project } from '../../../src/harness/benchmarks/micro/testing/project.ts';
 
 const CALL = `const call = (method, path) => fetch('http://' + process.env.STORE + path, { method }).then((reply) => reply.text());`;
+const SLEEP = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500)';
 const FILES = {
   'store.cjs': `let jobs = 0;
 require('node:http').createServer(({ method, url }, response) => {
@@ -53,6 +54,33 @@ for (let jobs = 0, emptyPolls = 0; ; )
   const running = start(['run', 'shop.ts'], { cwd: project.folder });
   expect((await running.ended).code, running.err() + running.out()).toBe(code);
   expect(running.out().includes('Unfinished work in worker')).toBe(code === 99);
+});
+
+test.for([
+  ['logs an error for 8 of 50 jobs, and drops them', "console.error(new Error('no stock'))", '3s', 96],
+  ['logs its error only long after the load', `${SLEEP}; if (jobs === 48) console.error(new Error('no stock'))`, '20s', 96],
+  ['gets an error for 8 of 50 writes, and drops them', "await call('POST', '/receipts?refuse')", '3s', 96],
+  ['retries such writes after a long silence', "await call('POST', '/receipts?refuse'), retries++", '10m', 0],
+  ['has nothing to do for 8 of 50 jobs', '', '10m', 0],
+] as const)('without single requests, a worker that %s', { tags: 'nightly' }, async ([, onBadJob, drainTimeout, code]) => {
+  const worker = `${CALL} await call('GET', '/jobs'); console.log('started');
+for (let jobs = 0, emptyPolls = 0, retries = 0; ; )
+  if (await call('GET', '/jobs')) {
+    emptyPolls = 0;
+    if (++jobs % 6 === 0) { ${onBadJob} } else await call('POST', '/receipts');
+  } else if (++emptyPolls > 80 && retries > 0) retries--, await call('POST', '/receipts');
+  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);`;
+  const store = FILES['store.cjs'].replace(
+    '  if (url',
+    "  if (url.endsWith('?refuse')) response.statusCode = 500;\n  else if (url",
+  );
+  const scenario = FILES['shop.ts']
+    .replace(/thresholds: .*/, `passes: 'combined', backgroundWork: { drainTimeout: '${drainTimeout}' },`)
+    .replace('iterations: 20', 'iterations: 50');
+  using project = new Project({ ...FILES, 'store.cjs': store, 'worker.mjs': worker, 'shop.ts': scenario });
+  const running = start(['run', 'shop.ts'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(code);
+  expect(running.out().includes('may have lost work')).toBe(code === 96);
 });
 
 test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {

@@ -94,7 +94,9 @@ export function surveyProblem(run: SurveyRun, { loads }: ValidScenario, isJob: (
   const { result } = run;
   const casualty = result.casualties?.find(({ member }) => !isJob(member));
   if (casualty !== undefined) return casualty.reason;
-  const wrong = reasonsFor(result).find(({ kind }) => kind === 'violation' || kind === 'unfinished-work');
+  const wrong = reasonsFor(result).find(
+    ({ kind }) => kind === 'violation' || kind === 'unfinished-work' || kind === 'doubtful-work',
+  );
   if (wrong !== undefined) return `without any fault, ${describeReason(wrong, result)}`;
   const details = sinceReady(run);
   const whole = details.calls.filter(({ kind }) => kind !== 'step');

@@ -5,7 +5,7 @@ import { formatCount, formatRate, plural } from '../../../runtime/numbers.ts';
 import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { holds, type ThresholdExpression } from '../../options/threshold-expression.ts';
 import type { Finding } from '../../result/parts/findings.ts';
-import type { LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import type { LedgerEntry, LedgerResult, UnsteadyWrite } from '../../result/parts/ledger.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { quoteLoggedError } from '../logs/logged-error.ts';
 import {
@@ -56,7 +56,7 @@ export function findLedgerProblems(run: LedgerRun, isSurvey = false): Finding[] 
       each,
       `Unfinished work in ${each.effect.from}: ${formatCount(each.missing)} of ${plural(each.expected, 'write')} not done after ${waited}`,
       `${describeUnfinished(each, ledger)}.`,
-      [describeHalfDone(each, ledger), ...quoteError(each, run)],
+      [describeHalfDone(each, ledger), ...quoteError(each.effect, run)],
     ),
   );
   const repeated = selectWorst(ledger.entries, ({ twice }) => twice).map((each) =>
@@ -65,7 +65,7 @@ export function findLedgerProblems(run: LedgerRun, isSurvey = false): Finding[] 
       each,
       `Repeated work in ${each.effect.from}: ${formatCount(each.twice)} of ${plural(each.expected, 'write')} done twice`,
       `${describeRepeated(each)}.`,
-      [...quoteError(each, run), 'give each job a unique key, and store it with the result'],
+      [...quoteError(each.effect, run), 'give each job a unique key, and store it with the result'],
     ),
   );
   const backlogs = selectWorst(ledger.entries, ({ backlog, expected }) => (backlog?.waiting ?? 0) * expected).map((each) => {
@@ -107,10 +107,20 @@ export function listLedgerNotes(run: LedgerRun): string[] {
 
 /** Without a fault or an error, fewer writes under load may be what a debounce is meant to achieve. */
 export function isUnfinished(entry: LedgerEntry, run: LedgerRun): boolean {
-  return entry.missing > 0 && !entry.isActive && (run.faults.length > 0 || entry.failed > 0 || quoteError(entry, run).length > 0);
+  return entry.missing > 0 && !entry.isActive && (run.faults.length > 0 || entry.failed > 0 || hasLoggedError(entry.effect, run));
 }
 
-function quoteError({ effect: { from } }: LedgerEntry, { logPatterns = [], memberResources = [] }: LedgerRun): string[] {
+/** Whether errors make it likely that a write without a ratio lacks some jobs. One that goes on is a timer's, or has a backlog. */
+export function mayBeLost(write: UnsteadyWrite, run: LedgerRun): boolean {
+  return !write.isActive && (write.failed !== undefined || hasLoggedError(write, run));
+}
+
+/** The patterns of a log end with the load, but a worker goes on. */
+function hasLoggedError(write: Pick<UnsteadyWrite, 'from'>, run: LedgerRun): boolean {
+  return run.ledger?.loggedErrors?.includes(write.from) === true || quoteError(write, run).length > 0;
+}
+
+function quoteError({ from }: Pick<UnsteadyWrite, 'from'>, { logPatterns = [], memberResources = [] }: LedgerRun): string[] {
   const members = [from, ...memberResources.filter(({ service }) => service === from).map(({ member }) => member)];
   return quoteLoggedError(
     logPatterns.filter(({ member, level, lastMs }) => members.includes(member) && level === 'error' && lastMs > 0),

@@ -79,7 +79,7 @@ test('the 20 most frequent writes without a ratio are listed', () => {
   expect([unsteady, drainMs]).toEqual([
     [
       { ...write, to: 'archive', count: 4, isActive: true },
-      { ...write, to: 'db', count: 1, isActive: false, undone: 2 },
+      { ...write, to: 'db', count: 1, isActive: false, undone: 2, failed: 2 },
     ],
     undefined,
   ]);

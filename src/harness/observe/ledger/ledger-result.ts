@@ -1,9 +1,10 @@
 // Sums up a ledger for run.json.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
 import { isActive, MIN_CALLS } from './activity.ts';
 import type { Balance } from './balance.ts';
+import type { CallAccount } from './call-account.ts';
 import { findGrowingBacklog, findTimeOf, traceExpected } from './job-waits.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -14,6 +15,8 @@ export interface DrainedLoad {
   /** When the wait after the load ended. */
   readonly closedMs: number;
   readonly hasFaults: boolean;
+  /** The workers that may lack writes, and have logged an error. */
+  readonly loggedErrors?: readonly string[];
 }
 
 const TIMELINE_POINTS = 100;
@@ -21,25 +24,20 @@ const MAX_UNSTEADY = 20;
 
 /** Returns undefined for a system without background work. */
 export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: DrainedLoad): LedgerResult | undefined {
-  const { startMs, endMs, closedMs } = load;
+  const { startMs, endMs, closedMs, loggedErrors = [] } = load;
   const balances = all.filter(({ expected }) => expected > 0);
-  const unsteady = ledger
-    .listBackgroundWrites()
-    .filter(
-      ({ id, call, rows, attempts }) =>
-        Math.max(rows.total, attempts.total) >= MIN_CALLS &&
-        ledger.roles.isWorker(call.from) &&
-        !all.some(({ effect }) => effect.id === id),
-    )
+  const effects = all.map(({ effect }) => effect);
+  const unsteady = listUnsteadyWrites(ledger, effects)
     .toSorted((a, b) => b.calls.total - a.calls.total)
     .slice(0, MAX_UNSTEADY)
-    .map(({ call: { from, to }, shownName, calls, attempts }) => ({
+    .map(({ call: { from, to }, shownName, calls, attempts, failed }) => ({
       from,
       to,
       name: shownName,
       count: calls.total,
       isActive: isActive(calls, closedMs),
       ...(attempts.total > calls.total && { undone: attempts.total - calls.total }),
+      ...(failed > 0 && { failed }),
     }));
   if (balances.length + unsteady.length === 0) return undefined;
   const at = Array.from({ length: TIMELINE_POINTS + 1 }, (_, step) => Math.ceil((step * (closedMs - startMs)) / TIMELINE_POINTS));
@@ -48,11 +46,21 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
   return {
     entries: balances.map((each) => createEntry(each, ledger, load, at)),
     unsteady,
+    ...(loggedErrors.length > 0 && { loggedErrors: [...loggedErrors] }),
     accepted: ledger.accepted,
     at,
     waitedMs: Math.max(0, closedMs - endMs),
     ...(isDrained && { drainMs: lastMs - endMs }),
   };
+}
+
+/** Returns the writes of workers that are none of these effects. A write that has never succeeded is among them. */
+export function listUnsteadyWrites(ledger: Ledger, effects: readonly Effect[]): CallAccount[] {
+  const { accounts, roles } = ledger;
+  const refused = accounts.filter(({ id, write, calls }) => write !== undefined && calls.total === 0 && !roles.timers.has(id));
+  return [...ledger.listBackgroundWrites(), ...refused]
+    .filter(({ calls, rows, failed }) => Math.max(rows.total, calls.total + failed) >= MIN_CALLS)
+    .filter(({ id, call }) => roles.isWorker(call.from) && !effects.some((effect) => effect.id === id));
 }
 
 function createEntry(

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import type { Effect, LedgerEntry, LedgerResult, UnsteadyWrite } from '../../result/parts/ledger.ts';
 import { MIN_REQUESTS } from './learn-effects.ts';
 import { isInsert } from './write-traits.ts';
 
@@ -30,6 +30,11 @@ export function selectWorst(entries: readonly LedgerEntry[], count: (entry: Ledg
 
 export function describeUnfinished({ effect, missing, expected }: LedgerEntry, { waitedMs }: LedgerResult): string {
   return `\`${effect.from}\` has not done ${formatCount(missing)} of ${plural(expected, 'write')} for ${nameCauses(effect)}, ${formatDuration(waitedMs)} after the load`;
+}
+
+export function describeDoubtful(write: UnsteadyWrite, { accepted }: LedgerResult): string {
+  const errors = write.failed === undefined ? 'the worker logged an error' : `it failed ${plural(write.failed, 'time')}`;
+  return `\`${write.from}\` may have lost work: ${quoteCall(write)} succeeded ${plural(write.count, 'time')} for ${plural(accepted, 'request')}, and ${errors}`;
 }
 
 export function describeRepeated({ effect, twice, expected }: LedgerEntry): string {

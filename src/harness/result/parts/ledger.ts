@@ -62,9 +62,14 @@ export const ledgerResult = z.strictObject({
         count,
         isActive: z.boolean(),
         undone: count.optional().describe('Further writes that were rolled back. Absent without any'),
+        failed: count.optional().describe('Further calls that got an error. Absent without any'),
       }),
     )
     .describe("The workers' writes that have no steady ratio to the requests, and so are undecided"),
+  loggedErrors: z
+    .array(z.string())
+    .optional()
+    .describe('The workers that may lack writes, and logged an error during the load or the wait. Absent without any'),
   accepted: count.describe('The successful requests of all routes'),
   at: z.array(ms).describe('Times since the start of the load'),
   waitedMs: ms.describe('Time for which the links were read after the load'),
@@ -72,3 +77,4 @@ export const ledgerResult = z.strictObject({
   pass: z.literal('survey').optional().describe("Present if the figures are from the survey's short load"),
 });
 export type LedgerResult = z.infer<typeof ledgerResult>;
+export type UnsteadyWrite = LedgerResult['unsteady'][number];

@@ -90,6 +90,9 @@ export const reason = z.discriminatedUnion('kind', [
     .strictObject({ kind: z.enum(['unfinished-work', 'repeated-work']), exitCode, entry: indexInto('ledger.entries') })
     .describe('The background work of accepted requests was lost, or done twice'),
   z
+    .strictObject({ kind: z.literal('doubtful-work'), exitCode, write: indexInto('ledger.unsteady') })
+    .describe('A worker has had errors, and its writes have no ratio that could show whether it lost work'),
+  z
     .strictObject({ kind: z.literal('still-slow'), exitCode, load: z.string(), operation: z.string(), beforeMs: ms, afterMs: ms })
     .describe(
       'The median response times before the faults and in the phase `after`. A warning if some responses were quick again',

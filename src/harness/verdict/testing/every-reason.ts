@@ -22,10 +22,11 @@ function asReason(all: Pick<Reason, 'kind' | 'exitCode'>): Reason {
   return Object.fromEntries(Object.entries(all).filter(([field]) => FIELDS.get(all.kind)?.includes(field))) as Reason;
 }
 
-function createLedger(kind: 'unfinished-work' | 'repeated-work'): ScenarioResult['ledger'] {
+function createLedger(kind: Reason['kind']): ScenarioResult['ledger'] {
   const counts = { expected: 9, done: 9, missing: 0, unsure: 0, twice: 0, surplus: 0, failed: 0, isActive: false };
   const entry = { effect: effectOf({ name: 'INSERT a' }), ...counts, [kind === 'repeated-work' ? 'twice' : 'missing']: 1 };
-  return { entries: [{ ...entry, timeline: { expected: [], done: [] } }], unsteady: [], accepted: 9, at: [], waitedMs: 9 };
+  const unsteady = kind === 'doubtful-work' ? [{ from: 'worker', to: 'db', name: 'INSERT b', count: 7, isActive: false }] : [];
+  return { entries: [{ ...entry, timeline: { expected: [], done: [] } }], unsteady, accepted: 9, at: [], waitedMs: 9 };
 }
 
 /**
@@ -34,7 +35,18 @@ function createLedger(kind: 'unfinished-work' | 'repeated-work'): ScenarioResult
  */
 export function withReason(kind: Reason['kind'], load: string, random: Random): Partial<ScenarioResult> {
   const subject = { kind: random.pick(['operation', 'check', 'iteration'] as const), load, name: 'GET' };
-  const indexes = { casualty: 0, invalid: 0, fault: 0, threshold: 0, ownMetric: 0, load: 0, period: 0, stop: 0, entry: 0 };
+  const indexes = {
+    casualty: 0,
+    invalid: 0,
+    fault: 0,
+    threshold: 0,
+    ownMetric: 0,
+    load: 0,
+    period: 0,
+    stop: 0,
+    entry: 0,
+    write: 0,
+  };
   const counts = { subject, subjects: [subject], failed: 9, tried: 9, allowed: 0.01 };
   const silence = { phase: 'after', fromMs: 0, toMs: 9_000, failures: [{ code: 'HTTP_500', outcome: 'fail', count: 9 }] };
   const others = { silence, operation: 'GET', beforeMs: 1, afterMs: 9, place: '/login', count: 9, requests: 9 };
@@ -58,7 +70,7 @@ export function withReason(kind: Reason['kind'], load: string, random: Random): 
       casualties: [{ member: 'db', what: 'not-started', atMs: 1, reason: 'db did not start', lastLines: [], excused: false }],
     }),
     ...(kind === 'script-stopped' && { script: { onlyThresholds: false, stops: [{ kind: 'fail', message: 'stopped' }] } }),
-    ...((kind === 'unfinished-work' || kind === 'repeated-work') && { ledger: createLedger(kind) }),
+    ...(kind.endsWith('-work') && { ledger: createLedger(kind) }),
     ...(kind === 'invalid' && { invalid: ['the links ended'] }),
   };
 }

@@ -2,7 +2,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
+import { describeDoubtful, describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
 import { nameOfCheck } from '../../../result/evidence.ts';
 import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -73,6 +73,11 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'unfinished-work':
     case 'repeated-work':
       return describeWork(reason, scenario);
+    case 'doubtful-work': {
+      const ledger = known(scenario.ledger, 'the ledger of a reason');
+      const write = known(ledger.unsteady[reason.write], 'the write of a reason');
+      return `${describeDoubtful(write, ledger)}. Remove the cause of the errors, or check the jobs' results in a scenario's verify`;
+    }
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':

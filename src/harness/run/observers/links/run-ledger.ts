@@ -5,9 +5,10 @@ import { MIN_CALLS, type WaitState } from '../../../observe/ledger/activity.ts';
 import { describeAssumedReads } from '../../../observe/ledger/assumed-reads.ts';
 import { balanceEffects } from '../../../observe/ledger/balance.ts';
 import { traceExpected } from '../../../observe/ledger/job-waits.ts';
+import type { CallAccount } from '../../../observe/ledger/call-account.ts';
 import { learnFromTotals, listPossibleCauses } from '../../../observe/ledger/learn-effects.ts';
 import { listLedgerNotes } from '../../../observe/ledger/ledger-findings.ts';
-import { type DrainedLoad, summariseLedger } from '../../../observe/ledger/ledger-result.ts';
+import { type DrainedLoad, listUnsteadyWrites, summariseLedger } from '../../../observe/ledger/ledger-result.ts';
 import type { Ledger } from '../../../observe/ledger/ledger.ts';
 import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/recorded-writes.ts';
 import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
@@ -113,19 +114,35 @@ export class RunLedger implements Observer {
     );
     // A job that has failed may wait for its retry, as after a fault. So its work counts as lost only after the whole wait.
     const seen = learns ? mergeEffects(this.#effects, learnFromTotals(ledger, options.clock.wallTime())) : this.#effects;
-    const failing = hasFaults ? [] : await listFailingEffects(seen, ledger, run);
-    if (failing.length > 0)
-      await watch.waitWhile(deadlineMs - options.clock.wallTime(), (state) =>
-        describeOpenEffects(ledger, { ...plan, effects: failing, hasFaults: true }, state),
+    const lacking = hasFaults ? [] : balanceEffects(seen, ledger).filter(({ effect, missing }) => missing > 0 && isExact(effect));
+    const unsteady = hasFaults || !learns ? [] : listUnsteadyWrites(ledger, seen);
+    const suspects = [...lacking.map(({ effect }) => effect.from), ...unsteady.map(({ call }) => call.from)];
+    const loggedErrors = await selectLoggingErrors(suspects, ledger, run);
+    const failing = lacking
+      .filter(({ effect, failed }) => failed > 0 || loggedErrors.includes(effect.from))
+      .map(({ effect }) => effect);
+    const doubtful = unsteady.filter(({ call, failed }) => failed > 0 || loggedErrors.includes(call.from));
+    if (failing.length + doubtful.length > 0)
+      await watch.waitWhile(
+        deadlineMs - options.clock.wallTime(),
+        (state) =>
+          describeOpenEffects(ledger, { ...plan, effects: failing, hasFaults: true }, state) ??
+          describeWithoutRatio(doubtful, ledger, state),
       );
     // `resilience` records details, and states its assumptions itself.
     if (scenario.recordDetails !== true)
       this.#assumptions = describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name));
     const closedMs = options.clock.wallTime();
     watch.restart();
-    if (watch.isSpoiled || this.#effects.length + ledger.listBackgroundWrites().length === 0) return;
+    if (watch.isSpoiled || this.#effects.length + doubtful.length + ledger.listBackgroundWrites().length === 0) return;
     const findRecorded = await readRecorded(run, ledger);
-    const load = { startMs: measured.startedWallMs, endMs: measured.startedWallMs + measured.durationMs, closedMs, hasFaults };
+    const load = {
+      startMs: measured.startedWallMs,
+      endMs: measured.startedWallMs + measured.durationMs,
+      closedMs,
+      hasFaults,
+      loggedErrors,
+    };
     this.#closed = { ledger, load, findRecorded };
     if (learns) this.#effects = mergeEffects(this.#effects, learnFromTotals(ledger, closedMs, findRecorded));
     this.#effects = mergeEffects(this.#effects, failing);
@@ -200,16 +217,23 @@ export class RunLedger implements Observer {
   }
 }
 
-/** Returns the effects that lack writes, and whose writes got errors or whose worker has logged one. */
-async function listFailingEffects(effects: readonly Effect[], ledger: Ledger, run: MeasuredRun): Promise<Effect[]> {
-  const failing: Effect[] = [];
-  for (const { effect, missing, failed } of balanceEffects(effects, ledger)) {
-    if (missing === 0 || !isExact(effect)) continue;
-    const members = run.system.seen?.filter(({ id }) => ledger.roles.serviceOf(id) === effect.from) ?? [];
-    const logged = await Promise.all(members.map(({ logFile }) => hasLoggedError(logFile, run.measured)));
-    if (failed > 0 || logged.includes(true)) failing.push(effect);
+/** Returns those of these services that have logged an error since the load began. A worker may fail long after the load. */
+async function selectLoggingErrors(services: readonly string[], ledger: Ledger, run: MeasuredRun): Promise<string[]> {
+  const { startedWallMs } = run.measured;
+  const times = { startedWallMs, durationMs: run.options.clock.wallTime() - startedWallMs };
+  const found = new Set<string>();
+  for (const { id, logFile } of run.system.seen ?? []) {
+    const service = ledger.roles.serviceOf(id);
+    if (services.includes(service) && (await hasLoggedError(logFile, times))) found.add(service);
   }
-  return failing;
+  return [...found];
+}
+
+/** Names one of these writes to which retries have not given a ratio yet. */
+function describeWithoutRatio(writes: readonly CallAccount[], ledger: Ledger, { nowMs }: WaitState): string | undefined {
+  const learned = learnFromTotals(ledger, nowMs).filter(({ isAssumed }) => isAssumed !== true);
+  const open = writes.find(({ id }) => !learned.some((effect) => effect.id === id));
+  return open && `${open.call.from} has had errors, and may try again`;
 }
 
 /** A write whose count was off even without a fault, as after a debounce, cannot show what a fault has lost or repeated. */
