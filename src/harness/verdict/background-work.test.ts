@@ -49,7 +49,7 @@ test('an error that a worker logs after the load counts too', () => {
   ]);
 });
 
-test.for([
+test.for<[string, { hasFault?: boolean; [count: string]: unknown }, object, RegExp[]]>([
   ['some got errors', { failed: 8 }, {}, [/^96 `worker` may have lost work: .* 42 times for 50 requests, and it failed 8 times/]],
   ['the worker logged an error', {}, logsError, [/^96 .* and the worker logged an error/]],
   ['another service logged an error', { from: 'mailer' }, logsError, []],

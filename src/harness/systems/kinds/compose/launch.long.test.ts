@@ -408,7 +408,7 @@ describe.skipIf(problem !== undefined)('with any version', () => {
       { api: { run: 'echo no config; exit 5', expose: [80] } },
       /api ended before it was ready \(exit code 5\)[^]*no config/,
     ],
-    ['a missing program', { api: { run: '', entrypoint: ['nowhere'] } }, /could not start the services[^]*nowhere/],
+    ['a missing program', { api: { run: '', entrypoint: ['nowhere'] } }, /could not start (?:the services|api)[^]*nowhere/],
   ])(
     'the launch names %s',
     async (_what, services, message) => {

@@ -189,7 +189,7 @@ test('a run has Chaos Mesh cut a pod off and slow it, and proves it', async () =
   expect([...api.chaos.names]).toEqual([]);
 });
 
-test('a run is INVALID if the server cannot say at its end whether a member has died', async () => {
+test('a run is INVALID if the server cannot say at its end whether a member has died', { tags: 'nightly' }, async () => {
   const workload = { kind: 'http', url: '/' } as const;
   const scenario = {
     name: 'workloads',
