@@ -61,7 +61,7 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
 
   test.for([
     ['resilience', '--rate=300/min', '--only=slow'],
-    ['hunt', '--budget=1s', '--duration=10s', '--faults=latency', '--vus=1'],
+    ['hunt', '--budget=1s', '--duration=10s', '--faults=pause', '--without=tests', '--vus=1'],
   ] as const)('%s does not pass if the server always fails on an operation', { tags: 'nightly' }, async ([command, ...args]) => {
     writeFileSync(join(folder.path, 'compose.yaml'), read('compose.yaml').replace('403', '500'));
     const output = await ask(command, 96, '--openapi=/openapi.json', ...args);
