@@ -11,6 +11,7 @@ export interface WantedId {
   /** The name of the parameter, such as 'noteId'. */
   readonly name: string;
   readonly type: string;
+  readonly format?: string;
   /** The kind of object that the id identifies, normalized and in the singular, such as 'note'. */
   readonly noun: string;
 }
@@ -31,6 +32,20 @@ export function listIdNames({ name, type, noun }: WantedId): string[] {
   if (/^(file)?path$/.test(own)) return [own, 'path'];
   if (short === '') return [own, `${noun}name`, ...NAMES, ...ids];
   return [own, short, `${noun}${short}`, ...(short.endsWith('name') ? ['name', 'login', 'title'] : [])];
+}
+
+/** Whether a field or parameter has the wanted id's name. 'noteId' and 'id' are one name for a note. */
+export function hasIdName(key: string, { name, noun }: WantedId): boolean {
+  const withoutNoun = (text: string): string => (text.startsWith(noun) ? text.slice(noun.length) : text);
+  return withoutNoun(normalize(key)) === withoutNoun(normalize(name));
+}
+
+/** Whether a field has the name and the type of the wanted id. Any other field is only a guess, such as `id` for {slug}. */
+export function isExactField({ keys, schema }: IdField, wanted: WantedId): boolean {
+  const isText = (type: string): boolean => type === 'string';
+  if (wanted.type !== '' && isText(wanted.type) !== isText(schema.type)) return false;
+  if (wanted.format === 'uuid' && schema.keywords['format'] !== 'uuid') return false;
+  return hasIdName(keys.at(-1) ?? '', wanted);
 }
 
 /** Searches the top level of an object, and then an envelope such as `data`. */

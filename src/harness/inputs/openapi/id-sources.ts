@@ -2,7 +2,7 @@
 
 import { quote } from '../source/scenario-source.ts';
 import { asObject, asText } from './document.ts';
-import { findIdField, findItemField, findList, type IdField, type WantedId } from './id-fields.ts';
+import { findIdField, findItemField, findList, hasIdName, type IdField, isExactField, type WantedId } from './id-fields.ts';
 import { lastNoun, member, normalize, singular, splitWords } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { nounOf, routeOf } from './routes.ts';
@@ -34,7 +34,8 @@ export class IdSources {
     if (link === undefined || step === undefined) return undefined;
     // A link may also lead to an object that existed before, such as the author of a new note.
     const isOwned = nounOf(collection) === nounOf(link.from.path) || link.keys.join() === 'id';
-    return this.#keep(step, name, `reply.json()${link.keys.map((key) => member(key, true)).join('')}`, isOwned);
+    const source = `reply.json()${link.keys.map((key) => member(key, true)).join('')}`;
+    return { ...this.#keep(step, name, source, isOwned), isExact: true };
   }
 
   /** Takes the id of what a step created: from its response, from its request, or else from wherever the response has one. */
@@ -48,12 +49,13 @@ export class IdSources {
       // The `customerId` of a new order names an object that existed before.
       const stem = normalize(key).replace(/(uu|u)?id$/, '');
       const isForeign = isIdName(key) && !wanted.noun.endsWith(stem) && find({ ...wanted, name: 'id' }) !== undefined;
-      return this.#keep(step, key, readSource(field), !isForeign);
+      return { ...this.#keep(step, key, readSource(field), !isForeign), isExact: isExactField(field, wanted) };
     }
     if (!mayGuess) return undefined;
     if (chosenId !== undefined) return this.fromChosenId(step);
     const { name } = this.#context.routes.findItemId(operation) ?? wanted;
-    return this.#keep(step, 'id', `idOf(reply${name === 'id' ? '' : `, ${quote(name)}`})`, true);
+    const source = `idOf(reply${name === 'id' ? '' : `, ${quote(name)}`})`;
+    return { ...this.#keep(step, 'id', source, true), isExact: hasIdName('id', wanted) };
   }
 
   fromChosenId(step: FlowStep | undefined): IdBinding | undefined {
@@ -117,7 +119,8 @@ export class IdSources {
       const step = keys && plan(operation);
       if (keys === undefined || step === undefined) continue;
       const items = `reply.json()${list.keys.map((key) => member(key, true)).join('')}`;
-      return this.#keepItem(step, `${this.#pickerOf(collection)}(${[items, ...keys.slice(0, 1).map(quote)].join(', ')})`, keys);
+      const source = `${this.#pickerOf(collection)}(${[items, ...keys.slice(0, 1).map(quote)].join(', ')})`;
+      return { ...this.#keepItem(step, source, keys), isExact: field !== undefined && isExactField(field, wanted) };
     }
     return undefined;
   }

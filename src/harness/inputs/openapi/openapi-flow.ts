@@ -7,6 +7,7 @@ import { asList, type DocumentHeaders, type JsonObject, parseDocumentUrl, readDo
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
 import { type AccessOptions, planAccess } from './login/access.ts';
+import { mustExist } from './must-exist.ts';
 import { type ApiOperation, type LeftOutOperation, listOperations } from './operations.ts';
 import { type FlowPlan, planFlow, type PlanOptions } from './plan.ts';
 import { addReferencedFiles } from './referenced-files.ts';
@@ -46,6 +47,8 @@ export interface PlannedRequest {
   readonly values: string;
   /** Whether the operation only reads an object that the flow has created. */
   readonly readsNewObject: boolean;
+  /** Whether the server has itself just named the object that the operation asks for, so that a 404 is its failure. */
+  readonly mustExist: () => boolean;
 }
 
 export interface OpenApiFlow extends FlowCode {
@@ -160,7 +163,7 @@ export function createOpenApiFlow(
   return {
     ...write(flows),
     flows: flows.map(({ steps }) => steps.map(({ operation }) => operation.name)),
-    planned: describePlanned(plan),
+    planned: describePlanned(plan, schemas),
     ...(isLarge && { narrow: (names: readonly string[]) => write(narrowFlows(flows, new Set(names))) }),
     origin: server.origin,
     basePath,
@@ -190,7 +193,7 @@ function checkLoginReached(leftOut: readonly LeftOutOperation[], secured: Readon
   );
 }
 
-function describePlanned({ steps }: FlowPlan): Map<string, PlannedRequest> {
+function describePlanned({ steps }: FlowPlan, schemas: Schemas): Map<string, PlannedRequest> {
   return new Map(
     [...Map.groupBy(steps, ({ operation }) => operation)].map(([operation, same]) => {
       const needs = same.flatMap((step) => [...step.needs]);
@@ -200,6 +203,7 @@ function describePlanned({ steps }: FlowPlan): Map<string, PlannedRequest> {
           needs: listNames(needs),
           values: JSON.stringify([same[0]?.query, same[0]?.body]),
           readsNewObject: isRead(operation) && needs.some(({ isCreator }) => isCreator),
+          mustExist: () => same.every((step) => mustExist(step, steps, schemas)),
         },
       ];
     }),

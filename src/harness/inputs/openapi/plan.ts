@@ -172,6 +172,7 @@ class Planner {
       isCreator,
       deletes,
       pathValues: bindings.map((each) => each.use()),
+      idSource: target?.isExact === true ? target.step : undefined,
       ...parts,
       credentials,
       needs: needsOf([...bindings, ...used.bindings]),
@@ -209,7 +210,7 @@ class Planner {
       const bindings = own.flatMap((each) => this.#ids.fromCreator(other, each, isSibling) ?? []).filter((each) => each.isOwned);
       if (bindings.length < own.length) return [];
       const values = [...pathValues.slice(0, -own.length), ...bindings.map((each) => each.use())];
-      const step = { ...deletion, deletes: other, pathValues: values, needs: needsOf(bindings) };
+      const step = { ...deletion, deletes: other, idSource: undefined, pathValues: values, needs: needsOf(bindings) };
       this.#deletions.set(other, step);
       return [step];
     });

@@ -1,6 +1,7 @@
 // Judges operations by their paths: which create objects, which only read, and which must not be called.
 
 import { attempt } from '../../../runtime/attempt.ts';
+import { asText } from './document.ts';
 import { findIdField, type WantedId } from './id-fields.ts';
 import { lastNoun, normalize, singular, splitWords } from './names.ts';
 import type { ApiOperation } from './operations.ts';
@@ -146,7 +147,8 @@ export class Routes {
 
   describeId({ parameters }: ApiOperation, name: string, noun: string): WantedId {
     const schema = parameters.find((each) => each.name === name && each.place === 'path')?.schema;
-    return { name, noun, type: attempt(() => this.#schemas.flatten(schema).type) ?? '' };
+    const flat = attempt(() => this.#schemas.flatten(schema));
+    return { name, noun, type: flat?.type ?? '', format: asText(flat?.keywords['format']) };
   }
 
   isCreator(operation: ApiOperation): boolean {

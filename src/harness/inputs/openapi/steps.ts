@@ -21,6 +21,8 @@ export interface FlowStep {
   readonly deletes: FlowStep | undefined;
   /** The source of each path parameter, in the order of the path. */
   readonly pathValues: readonly string[];
+  /** The step whose response has the last path parameter, unless the choice of its field is a guess. */
+  readonly idSource: FlowStep | undefined;
   readonly query: readonly Field[];
   readonly headers: readonly Field[];
   /** The source of each 'name=value'. */
@@ -98,4 +100,6 @@ export interface IdBinding {
   readonly step?: FlowStep;
   /** Whether the value certainly names an object that the flow created. */
   readonly isOwned: boolean;
+  /** Whether the response of `step` has the value under the parameter's name, or the document links the two. Default false. */
+  readonly isExact?: boolean;
 }

@@ -8,7 +8,7 @@ import { safeLine } from '../../../../runtime/plain-text.ts';
 import type { LeftOutOperation } from '../operations.ts';
 
 export interface FailingOperation extends LeftOutOperation {
-  /** False if the service refused the request with a status below 500, or if the request was never sent. */
+  /** False if the service may have been right to refuse the request, or if the request was never sent. */
   readonly isServerError: boolean;
   /** Absent if the request was never sent. */
   readonly failure?: RoundFailure;
@@ -34,6 +34,8 @@ interface RepeatOptions {
   readonly isLarge?: boolean;
   /** Returns the operations that provide the ids of another. Default: any of them may. */
   readonly listNeeds?: (operation: string) => readonly string[];
+  /** Whether a 404 for an operation is the server's failure. Default: never. */
+  readonly mustExist?: (operation: string) => boolean;
 }
 
 /** An operation is left out if it fails this many times in a row. One that fails now and then stays, and the run reports it. */
@@ -52,7 +54,7 @@ const MAX_ERRORS_MS = 75_000;
 export async function findFailingOperations(
   operations: readonly string[],
   iterate: (open: readonly string[]) => Promise<PlayedRound>,
-  { clock, signal, mayBeStarting, isLarge = false, listNeeds = () => operations }: RepeatOptions,
+  { clock, signal, mayBeStarting, isLarge = false, listNeeds = () => operations, mustExist = () => false }: RepeatOptions,
 ): Promise<TrialOutcome> {
   const startMs = clock.now();
   /** For each request that was sent, its failures since its last success. */
@@ -103,7 +105,7 @@ export async function findFailingOperations(
     const hasCrashed = operations.some((name) => keepsFailing(name) && codeOf(name).startsWith('HTTP_5'));
     const failing = operations
       .filter((name) => keepsFailing(name) && !(hasCrashed && codeOf(name) === 'ECONNRESET'))
-      .map((name) => describeFailing(name, streaks.get(name)?.at(-1) ?? {}));
+      .map((name) => describeFailing(name, streaks.get(name)?.at(-1) ?? {}, mustExist));
     // The next plan may find another source for the ids that a failing operation should have provided.
     const unsent = operations.filter((name) => !streaks.has(name) && !listNeeds(name).some(keepsFailing));
     const cause = failing.length === 0 ? failure : undefined;
@@ -113,14 +115,15 @@ export async function findFailingOperations(
   }
 }
 
-function describeFailing(operation: string, failure: RoundFailure): FailingOperation {
+function describeFailing(operation: string, failure: RoundFailure, mustExist: (operation: string) => boolean): FailingOperation {
+  const hasLostObject = failure.code === 'HTTP_404' && mustExist(operation);
   const advice = failure.code === DEADLINE_EXCEEDED ? '; to wait longer, raise --timeout' : '';
   return {
     operation,
     reason: `it fails without any fault (${describe(failure)})`,
     group: `each fails without any fault (${failure.code ?? 'an error'})${advice}`,
-    isServerError: isServerError(failure),
-    serverError: isServerFailure(failure.code) || failure.code === DEADLINE_EXCEEDED ? failure.code : undefined,
+    isServerError: hasLostObject || isServerError(failure),
+    serverError: hasLostObject || isServerFailure(failure.code) || failure.code === DEADLINE_EXCEEDED ? failure.code : undefined,
     failure,
   };
 }

@@ -10,7 +10,7 @@ import type { LeftOutOperation } from '../operations.ts';
 import { MAX_SINGLE_FLOW } from '../split.ts';
 import type { RequestRepair } from '../steps.ts';
 import { findRepairs } from './repairs.ts';
-import { findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
+import { type FailingOperation, findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
 import { findTooSlow } from './flow-rate.ts';
 
 /** The system did not start, or has nothing that the load could test. */
@@ -49,7 +49,8 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
   const { keepsServerErrors, minRate } = options;
   const fastestMs = new Map<string, number>();
   const leaveOut: LeftOutOperation[] = [];
-  const readsExisting = new Set<string>();
+  /** The reads that take their ids from lists, each with its failure on a new object. */
+  const failedOnNew = new Map<string, LeftOutOperation>();
   const repairs = new Map<string, RequestRepair>();
   /** Each operation that has worked, together with the sources of its ids. */
   const proven = new Set<string>();
@@ -80,8 +81,12 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
     const rest = found.filter(({ operation }) => !repaired.has(operation));
     // A read that a new object cannot answer gets a second chance on an object from a list.
     const reads = rest.filter((each) => !each.isServerError && flow.planned.get(each.operation)?.readsNewObject === true);
-    for (const { operation } of reads) readsExisting.add(operation);
-    leaveOut.push(...slow, ...rest.filter((each) => !reads.includes(each)));
+    // If the lists are empty, that failure remains the reason.
+    const explain = (each: FailingOperation): LeftOutOperation =>
+      each.failure === undefined ? (failedOnNew.get(each.operation) ?? each) : each;
+    leaveOut.push(...slow, ...rest.filter((each) => !reads.includes(each)).map(explain));
+    for (const each of reads) failedOnNew.set(each.operation, each);
+    const readsExisting = new Set(failedOnNew.keys());
     const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting, repairs }).operations);
     leaveOut.push(...reads.filter(({ operation }) => planned?.includes(operation) !== true));
     try {
@@ -123,5 +128,6 @@ async function tryOperations(
     ...options,
     isLarge: flow.narrow !== undefined,
     listNeeds: (name) => flow.planned.get(name)?.needs ?? [],
+    mustExist: (name) => flow.planned.get(name)?.mustExist() === true,
   });
 }
