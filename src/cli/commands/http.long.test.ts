@@ -50,14 +50,21 @@ test('-n sends exactly so many requests, all of them count, and with -L it fails
   const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '-n', '200', '-c', '5', '--timeout', '1m');
   expect(code, out + err).toBe(99);
   expect(count).toBe(200);
-  expect(scenario.totals).toMatchObject({ ok: 200, fail: 0 });
+  expect(scenario.totals).toMatchObject({ ok: 0, fail: 200 });
   expect(scenario.statistics).toMatchObject([{ phase: 'baseline', count: 200 }]);
-  expect(scenario.network?.[0]?.redirects).toEqual({
-    followed: 200,
-    requests: 200,
-    endings: [{ place: '/login', count: 200, isLogin: true }],
+  expect(scenario.network?.[0]?.redirects).toEqual({ followed: 200, requests: 200, endings: [] });
+  expect(out.replaceAll(/\s+/g, ' ')).toContain('redirected to the login page /login:');
+});
+
+test('with -L, a session that expires half-way fails the run', async () => {
+  let count = 0;
+  const url = await serve((request, response) => {
+    if (request.url === '/account' && ++count > 50) response.writeHead(302, { location: '/login?next=/account' });
+    response.end();
   });
-  expect(out).toContain('were redirected to the login page /login,');
+  const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '-n', '100', '-c', '1', '--timeout', '1m');
+  expect(code, out + err).toBe(99);
+  expect(scenario.totals).toMatchObject({ ok: 50, fail: 50 });
 });
 
 test(

@@ -8,7 +8,7 @@ const FLOW = [{ kind: 'request', load: 'a', name: 'GET /account', periods: [] }]
 
 test.each([
   ['every request of a flow ends at the login', [LOGIN], FLOW, [99]],
-  ['every request of the workload http ends there', [LOGIN], [], [99]],
+  ['every request of the workload http ends there, in a stored result', [LOGIN], [], [99]],
   ['a k6 script, which counts each redirect, ends there', [undefined, { ...LOGIN, areCounted: true }], FLOW, [99]],
   ['two of three requests end at two logins', [undefined, LOGIN, { ...LOGIN, place: '/sso' }], FLOW, [99]],
   ['a flow is sent to the login, and then logs in', [LOGIN, undefined], FLOW, []],

@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { UNEXPECTED_REDIRECT } from '../clients/expected-redirect.ts';
 import { GRAPHQL_ERROR } from '../clients/graphql.ts';
 import { STREAM_ERROR, TRUNCATED_STREAM } from '../clients/stream-times.ts';
 import { codesOfFunctions } from '../request-options.ts';
@@ -20,7 +21,7 @@ export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): 
     listed: [
       ...HTTP_CODES,
       ...codesOfFunctions(workload),
-      ...(workload.followRedirects === true ? [REDIRECT_FAILED] : []),
+      ...(workload.followRedirects === true ? [REDIRECT_FAILED, UNEXPECTED_REDIRECT] : []),
       ...(workload.proxy === undefined ? [] : ['PROXY_REFUSED']),
     ],
     unlisted: [...errorStatuses(workload, outcome), ...BODY_CODES, ...Object.keys(constants.errno)],

@@ -70,7 +70,7 @@ export interface HttpWorkload extends HttpTransportOptions {
   readonly request?: (context: IterationContext) => HttpRequest | PromisedRequest;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
-  /** Follows up to 20 redirects, and times them as one operation. Default false. */
+  /** Follows up to 20 redirects, and times them as one operation, which fails if they end at a login page. Default false. */
   readonly followRedirects?: boolean;
   /** Lets a response succeed although it has GraphQL errors and no data, or is a stream that ends with an error. Default false. */
   readonly allowErrors?: boolean;

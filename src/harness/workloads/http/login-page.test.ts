@@ -53,9 +53,14 @@ async function serve() {
   return `http://${server.address}`;
 }
 
-test('the workload http recognises the page by its form', async () => {
-  const { exchange } = await sendOnce({ kind: 'http', url: `${await serve()}/account`, followRedirects: true });
-  expect(exchange.redirected).toEqual({ count: 1, place: '/enter', isLogin: true });
+test('the workload http recognises the page by its form, and the request fails', async () => {
+  const answer = await sendOnce({ kind: 'http', url: `${await serve()}/account`, followRedirects: true });
+  expect(answer).toMatchObject({
+    outcome: 'fail',
+    code: 'UNEXPECTED_REDIRECT',
+    message: expect.stringContaining('the login page /enter:'),
+    exchange: { redirected: { count: 1 } },
+  });
 });
 
 test.each([

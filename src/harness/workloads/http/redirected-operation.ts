@@ -3,6 +3,8 @@
 import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
 import type { Answer, Exchange } from '../operation.ts';
 import type { Caller } from '../driver.ts';
+import { UNEXPECTED_REDIRECT } from '../clients/expected-redirect.ts';
+import { unanswered } from './answer.ts';
 import type { HttpCaller, HttpExchange } from './exchange.ts';
 import { hasPasswordField, isLoginRedirect } from './login-page.ts';
 import type { Outgoing } from './outgoing.ts';
@@ -78,6 +80,13 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     const first = this.#first;
     const isLogin =
       answer.outcome === 'ok' && isLoginRedirect(first.method, new URL(first.line.url), chain.target.url, this.#asksForPassword);
-    this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected: chain.describe(first, isLogin) } });
+    const redirected = chain.describe(first, false);
+    if (!isLogin) return this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected } });
+    // Unlike a flow, this workload cannot go on to log in. The failure names the page, so the statistics of redirects do not.
+    const message = `redirected to the login page ${redirected.place}: send valid credentials, or request that page directly`;
+    this.#caller.answered({
+      ...unanswered(first, UNEXPECTED_REDIRECT, true, message),
+      exchange: { ...answer.exchange, redirected: { count: chain.count, place: undefined } },
+    });
   }
 }
