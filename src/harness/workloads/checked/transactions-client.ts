@@ -5,14 +5,17 @@ import { deferred } from '../../../runtime/deferred.ts';
 import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../options/options.ts';
 import type { ClientLife } from './client.ts';
 
+/** Reads the list `key`, or adds `value` at its end. */
 export type TransactionStep =
   | { readonly type: 'read'; readonly key: string }
   | { readonly type: 'append'; readonly key: string; readonly value: number };
 
 export interface TransactionsClient {
   /**
-   * Does the steps in order, in one transaction. Resolves with a result for each: the list for a
-   * read, anything for an append. Resolves with false if the system aborted the transaction.
+   * Does the steps in order, in one transaction. A `TransactionStep` is `{ type: 'read', key }` or
+   * `{ type: 'append', key, value }`, where `key` is a string that names a list, and `value` is the
+   * number to add at its end. Resolves with a result for each step: the list for a read, anything
+   * for an append. Resolves with false if the system aborted the transaction.
    */
   transact(steps: readonly TransactionStep[]): Promise<readonly unknown[] | false>;
 }
