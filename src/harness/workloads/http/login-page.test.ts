@@ -13,6 +13,21 @@ test.each([
   ['GET /account', 'https://login.example.com/', '', true],
   ['GET /account', '/anmelden?next=%2Faccount', '', true],
   ['GET /account', '/anmelden', FORM, true],
+  ['GET /account', '/oauth/authorize', '', true],
+  ['GET /account', '/sso', '', true],
+  ['GET /account', '/Account/Login.aspx;jsessionid=1', '', true],
+  ['GET /account', '/en/sessions/new', '', true],
+  ['GET /account', 'https://sso.example.com/', '', true],
+  ['GET /account', '/realms/shop/protocol/openid-connect/auth?client_id=shop', '', true],
+  ['POST /orders', '/shop/auth', FORM, true],
+  ['GET /p/7', '/authors/sso-and-login-tips?from=/p/7', '', false],
+  ['GET /p/7', '/blog/login-tips', '', false],
+  ['GET /p/7', '/blog/how-to-sign-in', '', false],
+  ['GET /p/7', '/cas-clinique', '', false],
+  ['GET /p/7', '/docs/auth', '', false],
+  ['GET /p/7', '/products/sso/pricing', '', false],
+  ['GET /p/7', 'https://login-tips.example.com/', '', false],
+  ['GET /p/7', 'https://www.cas.example/', '', false],
   ['GET /writers', '/authors', '', false],
   ['GET /shop', '/catalog-index', '', false],
   ['GET /talks', '/sessions/5', '', false],
@@ -38,9 +53,14 @@ async function serve() {
   return `http://${server.address}`;
 }
 
-test('the workload http recognises the page by its form', async () => {
-  const { exchange } = await sendOnce({ kind: 'http', url: `${await serve()}/account`, followRedirects: true });
-  expect(exchange.redirected).toEqual({ count: 1, place: '/enter', isLogin: true });
+test('the workload http recognises the page by its form, and the request fails', async () => {
+  const answer = await sendOnce({ kind: 'http', url: `${await serve()}/account`, followRedirects: true });
+  expect(answer).toMatchObject({
+    outcome: 'fail',
+    code: 'UNEXPECTED_REDIRECT',
+    message: expect.stringContaining('the login page /enter:'),
+    exchange: { redirected: { count: 1 } },
+  });
 });
 
 test.each([
