@@ -82,7 +82,7 @@ export async function checkBank(
   const answer = await decide();
   const proof =
     answer !== undefined && 'involved' in answer
-      ? contradicted(answer.reason, answer.involved, describeBankOperation)
+      ? { ...contradicted(answer.reason, answer.involved, describeBankOperation), culprit: answer.involved.at(-1) }
       : undefined;
   const gap = answer !== undefined && 'unexamined' in answer && answer;
   const unexplained = gap === false ? 0 : gap.unexamined;

@@ -9,11 +9,12 @@ import { addTo, findSum, move } from './sums.ts';
 
 export interface Impossibility {
   readonly reason: string;
+  /** The last one shows when the error happened. */
   readonly involved: readonly Operation[];
 }
 
 /** Maximum number of transfers in an explanation. */
-const SHOWN = 10;
+const SHOWN = 3;
 
 /** The transfers between two moments: the number of those that certainly took effect, and those that may have. */
 interface Between {
@@ -51,6 +52,8 @@ export class Ledger {
     const ended = new Flows(start.length);
     const endedAtCall = new Map<Timed, Flows>();
     let called = 0;
+    // A read says more than an overdraft, which lost transfers cause too.
+    let overdraft: Impossibility | undefined;
     for (const returned of returns) {
       for (let next = calls[called]; next !== undefined && next.calledAt < returned.returnedAt; next = calls[++called]) {
         if ('balances' in next) endedAtCall.set(next, ended.copy());
@@ -70,12 +73,12 @@ export class Ledger {
       }
       ended.add(returned);
       const most = (start[returned.from] as number) + begun.paidIn(returned.from) - ended.paidOut(returned.from);
-      if (most >= 0) continue;
+      if (most >= 0 || overdraft !== undefined) continue;
       const { names, coins } = this.#money;
       const reason = `account ${names[returned.from]} was overdrawn: after this transfer, it held ${most / coins} at most`;
-      return { reason, involved: [returned.operation] };
+      overdraft = { reason, involved: [returned.operation] };
     }
-    return undefined;
+    return overdraft;
   }
 
   /**
