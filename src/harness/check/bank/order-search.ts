@@ -10,9 +10,10 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Effort } from '../deadline.ts';
 import { type BankHistory, isUnanswered, type Transfer } from './accounts.ts';
 import { guessOrder } from './first-guess.ts';
+import { mendPeriod } from './mend.ts';
 import { findCoveredOrder } from './overdrafts.ts';
-import { type Annealing, drawInstant, energyOf, type Period, Stretch } from './stretch.ts';
-import { addTo, findSum } from './sums.ts';
+import { type Annealing, energyOf, type Period, Stretch } from './stretch.ts';
+import { addTo } from './sums.ts';
 
 // These numbers were chosen on simulated banks. Worse ones make the search slower, and never wrong.
 /** Inverse temperatures. At the first, right periods dissolve. At the second they form, and at the third they stay. */
@@ -25,12 +26,12 @@ const COOL_ROUNDS = 3;
 const SWEEPS_PER_ROUND = 10;
 /** Share of the attempts that take a long stretch and stay cool. They move operations that took unusually long. */
 const WIDE_SHARE = 0.3;
+/** Share of the late attempts near unanswered transfers that are kept even if they are worse. */
+const WORSE_SHARE = 0.2;
 /** Maximum number of transfers from long ago that one attempt considers. */
 const MAX_BACKLOG = 200;
 /** From this round on, few errors remain that the acknowledged transfers can mend, so the others may be spent on them. */
-const FIRST_FILLING_ROUND = 9;
-/** Steps to find some of those that mend a period. */
-const FILL_STEPS = 20_000;
+const FIRST_MENDING_ROUND = 9;
 /** Steps to find an order of a period's transfers without an overdraft. They take some milliseconds. */
 const COVER_STEPS = 200_000;
 
@@ -62,6 +63,11 @@ export class OrderSearch {
     this.#unused = transfers.filter(isUnanswered);
   }
 
+  /** The order as it is now. */
+  get periods(): readonly Period[] {
+    return this.#periods;
+  }
+
   /** Returns the periods whose transfers do not explain their read, or overdraw an account. Without any, the order is found. */
   findWrongPeriods(): Period[] {
     return this.#periods.filter((_, at) => !this.#isRight(at));
@@ -77,7 +83,7 @@ export class OrderSearch {
       const end = this.#findEndOfErrors(at, Math.min(last, at + 5 * attempt.reach + 8));
       const first = Math.max(1, at - random.integer(0, attempt.reach));
       this.#anneal(first, Math.min(last, end + random.integer(0, attempt.reach)), attempt, round);
-      if (round >= FIRST_FILLING_ROUND) for (let each = at; each <= end; each++) this.#fillFromBacklog(each, round);
+      if (round >= FIRST_MENDING_ROUND) for (let each = at; each <= end; each++) this.#mend(each, round);
       at = end;
       yield;
     }
@@ -104,7 +110,7 @@ export class OrderSearch {
     return end;
   }
 
-  /** Anneals the periods from `first` to `last`, and keeps the result unless it is worse. */
+  /** Anneals the periods from `first` to `last`, and usually keeps the result only if it is no worse. */
   #anneal(first: number, last: number, { sweeps, firstColdness }: Attempt, round: number): void {
     const before = this.#periodAt(first - 1);
     const old = this.#periods.slice(first, last + 1);
@@ -116,7 +122,9 @@ export class OrderSearch {
       if (stretch.isExplained) break;
     }
     const { periods, unused } = stretch.result();
-    if (this.#weighErrors(periods) > this.#weighErrors(old) + 1e-9) return;
+    // Unanswered transfers can make wrong periods look right, and leave one error that no better state is near to.
+    const mayGetWorse = round >= FIRST_MENDING_ROUND && offered.length > 0 && this.#annealing.random.chance(WORSE_SHARE);
+    if (!mayGetWorse && this.#weighErrors(periods) > this.#weighErrors(old) + 1e-9) return;
     for (const [at, period] of periods.entries()) this.#periods[first + at] = period;
     if (offered.length + unused.length === 0) return;
     const wasOffered = new Set(offered);
@@ -124,26 +132,14 @@ export class OrderSearch {
     this.#unused = [...others, ...unused].sort((a, b) => a.calledAt - b.calledAt);
   }
 
-  /** Mends a period with few unused transfers. Annealing seldom finds them, because each one alone is unlikely. */
-  #fillFromBacklog(at: number, round: number): void {
+  #mend(at: number, round: number): void {
     const period = this.#periodAt(at);
     if (period.missing.every((amount) => amount === 0)) return;
-    const { random, effort } = this.#annealing;
-    const backlog = this.#unused.filter(({ calledAt }) => calledAt < period.at);
-    // Small sets come first, beginning with one whose amounts would be twice the mean.
-    const least = Math.ceil(sum(period.missing, Math.abs) / (4 * this.#annealing.meanAmount));
-    for (let maxSize = least; maxSize <= Math.min(backlog.length, 2 * least + round / 3); maxSize += Math.ceil(maxSize / 4)) {
-      const found = findSum(backlog, period.missing, effort, { maxSteps: FILL_STEPS, maxSize });
-      if (!Array.isArray(found)) continue;
-      const start = this.#periodAt(at - 1).at;
-      const added = found.map((transfer) => ({
-        transfer,
-        at: drawInstant(Math.max(start, transfer.calledAt), period.at, random),
-      }));
-      this.#periods[at] = { ...period, transfers: [...period.transfers, ...added], missing: period.missing.map(() => 0) };
-      this.#unused = this.#unused.filter((transfer) => !found.includes(transfer));
-      return;
-    }
+    const mended = mendPeriod([this.#periodAt(at - 1), period, this.#periodAt(at + 1)], this.#unused, round, this.#annealing);
+    if (mended === undefined) return;
+    this.#periods[at] = mended.period;
+    this.#periods[at + 1] = mended.next;
+    this.#unused = this.#unused.filter((transfer) => !mended.changed.has(transfer));
   }
 
   /** An error weighs less among unanswered transfers, because they offer many ways to mend it. */

@@ -48,7 +48,7 @@ export function checkFinalRegisters(operations: readonly Operation[], memberValu
   if (first === undefined) return { checker: 'acknowledged-writes', counts, ...conclude(undefined, [gap]) };
   const symptoms = FATES.filter((fate) => (counts[fate] ?? 0) > 0);
   const { name, write, finalRead } = first;
-  const where = name === '' ? '' : ` of key ${showName(name)}`;
+  const where = name === '' ? '' : ` of key ${showName(finalRead.operation.key ?? name)}`;
   const reason = `${symptoms.map((fate) => `${counts[fate]} ${fate}`).join('; ')}: the final read${where} returned ${describeValue(finalRead.value)}, although the later write of ${describeValue(write.value)} was acknowledged`;
   const describe = (operation: Operation): string =>
     operation === write.operation ? `write ${describeValue(write.value)}` : `the final read -> ${describeValue(finalRead.value)}`;
