@@ -33,6 +33,8 @@ export class ClientRequest implements HopOptions {
   readonly maxAnswerBytes: number;
   readonly follows: boolean;
   stream: EventStream | undefined = undefined;
+  /** The result of `describeIdentity` for the first hop. */
+  identity = '';
   readonly #shared: SharedHttp;
   readonly #use: ClientUse;
   readonly #first: RequestTarget;
@@ -155,13 +157,16 @@ export class ClientRequest implements HopOptions {
 
   #judgeRedirects(hop: Hop): BodyProblem | undefined {
     const { expectRedirect } = this.options;
-    const first = this.#first.url;
+    const { method, url: first } = this.#first;
+    const { identity } = this;
     const last = this.#chain?.target.url;
     if (expectRedirect === undefined) {
-      this.#endsAtLogin = last !== undefined && isLoginRedirect(this.#first.method, first, last, hasPasswordField(hop.body));
-      return this.#use.login.judge(this.#first.method, first, this.#endsAtLogin);
+      this.#endsAtLogin = last !== undefined && isLoginRedirect(method, first, last, hasPasswordField(hop.body));
+      if (this.#endsAtLogin) return this.#use.login.judge({ method, url: first, identity, end: 'login-page' });
+      const isServed = last === undefined && hop.status < 300;
+      return this.#use.login.judge({ method, url: first, identity, end: isServed ? 'served' : 'other' });
     }
-    this.#use.login.judge(this.#first.method, first, false);
+    this.#use.login.judge({ method, url: first, identity, end: 'other' });
     const ownOrigin = last !== undefined && this.#shared.sites.isSameSite(first, last) ? last.origin : first.origin;
     const message = findRedirectProblem(expectRedirect, last, ownOrigin);
     return message === undefined ? undefined : { code: UNEXPECTED_REDIRECT, message };

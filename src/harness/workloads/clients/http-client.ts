@@ -21,6 +21,7 @@ import type { Hop } from './hop.ts';
 import type { Cookies, FlowHttp, FlowReply, RequestOptions, StreamOptions, StreamReply } from './inputs.ts';
 import { LOG_IN, type LoginClient, type LoginOptions } from './login/log-in.ts';
 import { LoginSession } from './login/session.ts';
+import { describeIdentity } from './login-watch.ts';
 import { OPEN_WEBSOCKET, type WebSocketOpener } from './open-websocket.ts';
 import { ClientReply, toTimings } from './reply.ts';
 import { refuseUnknown, RequestError, unsendable, unsent } from './request-error.ts';
@@ -114,7 +115,11 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
 
   readonly cookies: Cookies = {
     get: (name, url = '/') => this.#jar.get(name, this.#cookieUrl(url)),
-    set: (name, value, url = '/') => this.#jar.set(name, value, this.#cookieUrl(url)),
+    set: (name, value, url = '/') => {
+      const cookieUrl = this.#cookieUrl(url);
+      if (this.#jar.get(name, cookieUrl) !== value) this.#use.login.forgetSession();
+      this.#jar.set(name, value, cookieUrl);
+    },
     clear: () => {
       this.#jar.clear();
       this.#use.login.reset();
@@ -192,11 +197,13 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   }
 
   /** Adds the user's headers and cookies to the request's next hop. */
-  #prepareHop({ target, options, stream, redirectedTo }: ClientRequest, grant: Grant | undefined): PreparedHop {
+  #prepareHop(request: ClientRequest, grant: Grant | undefined): PreparedHop {
+    const { target, options, stream, redirectedTo } = request;
     if (this.#use.isCancelled) throw unsent('the request was not sent, because its operation was cancelled', CANCELLED);
     const { origin, pathname } = target.url;
     const headers = this.#headersOf(target, options, stream !== undefined);
     if (redirectedTo === undefined && target.isForeign) addHeaders(headers, withoutCredentials(options.headers));
+    if (redirectedTo === undefined) request.identity = describeIdentity(headers);
     const site = this.#siteOf(origin, headers['host']);
     const cookieUrl = site + pathname;
     // A later response, such as that to a sign-up, must not replace the cookies of the login.

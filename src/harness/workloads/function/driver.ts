@@ -136,7 +136,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const iteration: Iteration = { operation, flow, use, call, signal, onStream, hasReturned: false };
     use.iteration = operation;
     use.mistake = undefined;
-    use.login.reset();
+    use.login.beginIteration();
     use.hasRetryableRequest = false;
     this.#late.began(operation);
     this.#flows[operation.user] = iteration;

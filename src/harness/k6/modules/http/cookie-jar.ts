@@ -13,9 +13,14 @@ export interface CookieOptions {
 
 /** Key of the stored cookies, which scripts do not see. */
 export const STORE: unique symbol = Symbol('cookies');
+/** Key of a number that differs between jars, and changes when the script changes the cookies itself. */
+export const REVISION: unique symbol = Symbol('revision');
+
+let lastRevision = 0;
 
 export class CookieJar {
   readonly [STORE] = new UserCookies();
+  [REVISION]: number = ++lastRevision;
 
   cookiesForURL(url: string): Record<string, string[]> {
     const cookies: Record<string, string[]> = {};
@@ -33,15 +38,18 @@ export class CookieJar {
     ];
     const line = [`${name}=${toCookieValue(value)}`, ...attributes, secure && 'Secure', httpOnly && 'HttpOnly'];
     this[STORE].receive(line.filter(Boolean).join('; '), new URL(url).href);
+    this[REVISION] = ++lastRevision;
     return true;
   }
 
   clear(url: string): void {
     this[STORE].remove(url);
+    this[REVISION] = ++lastRevision;
   }
 
   delete(url: string, name: string): void {
     this[STORE].remove(url, name);
+    this[REVISION] = ++lastRevision;
   }
 }
 

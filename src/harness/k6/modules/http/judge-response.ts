@@ -14,6 +14,8 @@ export interface FollowedRequest {
   readonly method: string;
   readonly first: URL;
   readonly last: URL;
+  /** Differs between requests that the script sends with different credentials or cookies. */
+  readonly identity: string;
   readonly redirects: number;
 }
 
@@ -21,13 +23,15 @@ export interface FollowedRequest {
 export function judgeResponse(
   answer: Answer,
   hop: Hop,
-  { method, first, last, redirects }: FollowedRequest,
+  { method, first, last, identity, redirects }: FollowedRequest,
   use: ClientUse,
 ): Answer {
   const { outgoing, headers, body, status } = hop;
   const isLogin = redirects > 0 && isLoginRedirect(method, first, last, hasPasswordField(body));
+  const otherEnd = redirects === 0 && status < 300 ? 'served' : 'other';
   const problem =
-    use.login.judge(method, first, isLogin) ?? (status < 300 ? findReportedFailure(outgoing, headers, body) : undefined);
+    use.login.judge({ method, url: first, identity, end: isLogin ? 'login-page' : otherEnd }) ??
+    (status < 300 ? findReportedFailure(outgoing, headers, body) : undefined);
   if (problem !== undefined) return { ...answer, ...unanswered(outgoing, problem.code, true, problem.message) };
   if (!isLogin) return answer;
   const redirected = { count: redirects, place: describePlace(outgoing, first, last), isLogin, areCounted: true } as const;

@@ -6,6 +6,7 @@ import { sleep } from '../../../../runtime/clock.ts';
 import { shownUrl } from '../../../../runtime/hidden-values.ts';
 import type { RequestTimeout } from '../../../workloads/clients/client-use.ts';
 import { Hop } from '../../../workloads/clients/hop.ts';
+import { describeIdentity } from '../../../workloads/clients/login-watch.ts';
 import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../workloads/http/answer-limits.ts';
 import { Outgoing } from '../../../workloads/http/outgoing.ts';
 import {
@@ -20,7 +21,7 @@ import type { Answer } from '../../../workloads/operation.ts';
 import { findCertificate } from '../../tls-auth.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
 import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
-import { STORE } from './cookie-jar.ts';
+import { REVISION, STORE } from './cookie-jar.ts';
 import { ExpectedStatuses, type ScriptRequest } from './request.ts';
 import { INVALID_URL } from './invalid-url.ts';
 import { judgeResponse } from './judge-response.ts';
@@ -39,6 +40,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
   const { shared, use, pools, clock } = host;
   const { script } = user;
   const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? SCRIPT_TIMEOUT_MS, option: TIMEOUT_OPTION };
+  const identity = `${first.jar[REVISION]} ${JSON.stringify(first.cookies)} ${describeIdentity(first.headers)}`;
   let firstUrl: URL | null = null;
   for (let request = first, redirects = 0; ; redirects++) {
     if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
@@ -82,7 +84,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
     const isFollowed = redirects < request.redirects && REDIRECTS.has(response.status);
     if (answer.outcome === 'ok' && !isFollowed && hop !== undefined && url !== null)
-      answer = judgeResponse(answer, hop, { method: first.method, first: firstUrl ?? url, last: url, redirects }, use);
+      answer = judgeResponse(answer, hop, { method: first.method, first: firstUrl ?? url, last: url, identity, redirects }, use);
     if (!user.countRequest(host, name, startMs, endMs, answer, route)) return user.abandonIn(host);
     if (user.load === undefined) noteSetupFailure(user, request, response.status);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);
