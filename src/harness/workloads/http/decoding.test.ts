@@ -12,6 +12,7 @@ import { ClientUse } from '../clients/client-use.ts';
 import { ClientHttp } from '../clients/http-client.ts';
 import { SharedHttp } from '../clients/shared-http.ts';
 import { contextOf } from '../testing/driver-of.ts';
+import { flowOf } from '../testing/flow-of.ts';
 import { httpServer, sendOnce } from '../testing/servers.ts';
 
 async function serve(listener: RequestListener): Promise<string> {
@@ -93,6 +94,13 @@ describe.each([
       code: 'invalid-response',
       message: expect.stringContaining(`the body is not valid ${name}`) as string,
     });
+  });
+
+  test('that is cut short fails in a flow, and passes where no code gets the body', async () => {
+    const url = await answering(compress(TEXT).subarray(0, -3), encoded(name));
+    const flow = await flowOf(({ http }) => http.get(url));
+    expect(await flow.as()).toMatchObject({ code: 'invalid-response' });
+    expect(await send(url)).toMatchObject({ outcome: 'ok' });
   });
 
   test('may grow to the limit, and no further', async () => {
