@@ -44,13 +44,26 @@ export class Hints {
  * @param path with its query
  */
 export function findMissingValue(path: string, headers: Readonly<Record<string, unknown>>): string | undefined {
+  const found = locateMissingValue(path, headers);
+  return found && describeMissing(found.place, found.text);
+}
+
+export interface MissingValue {
+  /** The URL or a header, in words. */
+  readonly place: string;
+  /** The text that was sent, such as 'undefined' or 'NaN'. */
+  readonly text: string;
+}
+
+/** Like `findMissingValue`, but returns the parts of the hint. */
+export function locateMissingValue(path: string, headers: Readonly<Record<string, unknown>>): MissingValue | undefined {
   const inUrl = MISSING_IN_URL.exec(path)?.[1];
-  if (inUrl !== undefined) return describeMissing('the URL', decodeURIComponent(inUrl.replace('+', ' ')));
+  if (inUrl !== undefined) return { place: 'the URL', text: decodeURIComponent(inUrl.replace('+', ' ')) };
   for (const name in headers) {
     const value = String(headers[name]);
     const plain = value.startsWith('Basic ') ? Buffer.from(value.slice('Basic '.length), 'base64').toString() : value;
     const found = MISSING_IN_HEADER.exec(plain)?.[1];
-    if (found !== undefined) return describeMissing(`the header ${name.toLowerCase()}`, found);
+    if (found !== undefined) return { place: `the header ${name.toLowerCase()}`, text: found };
   }
   return undefined;
 }

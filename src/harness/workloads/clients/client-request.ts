@@ -12,6 +12,7 @@ import { MAX_REDIRECTS } from '../http/redirect-rules.ts';
 import { type Measures, withTags } from '../measures.ts';
 import { type Answer, isRetryable } from '../operation.ts';
 import { nameIn } from '../tags.ts';
+import { findMissingField } from '../users/missing-fields.ts';
 import type { ClientUse } from './client-use.ts';
 import { EventStream } from './event-stream.ts';
 import { UNEXPECTED_REDIRECT, findRedirectProblem, isOrdinaryRedirect } from './expected-redirect.ts';
@@ -44,6 +45,7 @@ export class ClientRequest implements HopOptions {
   #startMs = Number.NaN;
   #chain: RedirectChain | undefined = undefined;
   #missingValue: string | undefined = undefined;
+  #missingField: BodyProblem | undefined = undefined;
   #endsAtLogin = false;
 
   constructor(shared: SharedHttp, use: ClientUse, first: RequestTarget, options: StreamOptions, isStream: boolean) {
@@ -81,7 +83,10 @@ export class ClientRequest implements HopOptions {
   }
 
   sendHop(connections: HttpConnections, outgoing: Outgoing): Hop {
-    if (this.#chain === undefined) this.#missingValue = outgoing.findMissingValue();
+    if (this.#chain === undefined) {
+      this.#missingValue = outgoing.findMissingValue();
+      this.#missingField = findMissingField(outgoing.locateMissingValue(), this.#use.data);
+    }
     const hop = new Hop(this.#shared, connections, outgoing, this);
     this.#use.underWay.add(hop);
     return hop;
@@ -148,7 +153,9 @@ export class ClientRequest implements HopOptions {
 
   /** Judges a response with an expected status by its redirects and its body. */
   #judge(answer: Answer, hop: Hop): Answer {
-    const problem = this.#judgeRedirects(hop) ?? this.#judgeBody(hop);
+    // A request that expects to be refused may send 'undefined' on purpose.
+    const missingField = hop.status < 400 ? this.#missingField : undefined;
+    const problem = this.#judgeRedirects(hop) ?? missingField ?? this.#judgeBody(hop);
     if (problem === undefined) return answer;
     const { code, message } = problem;
     const failure = { ...answer, ...unanswered(hop.outgoing, code, true, message) } as Exclude<Answer, { outcome: 'ok' }>;

@@ -96,6 +96,8 @@ export class ClientUse implements ClientDefaults {
   isCancelled = false;
   /** The user's current or last iteration of a flow. */
   iteration: IterationOfLoad | undefined = undefined;
+  /** The rows of data files that this iteration got. */
+  data: object = {};
   /** The error of an invalid request. It is kept here, because the user's code may not have awaited that request. */
   mistake: Error | undefined = undefined;
   /** Whether a request may have changed something. A checked workload resets it for each operation. */

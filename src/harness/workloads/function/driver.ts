@@ -135,6 +135,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const call = new UserCall((error) => this.#late.add(error, operation));
     const iteration: Iteration = { operation, flow, use, call, signal, onStream, hasReturned: false };
     use.iteration = operation;
+    use.data = context.data;
     use.mistake = undefined;
     use.login.beginIteration();
     use.hasRetryableRequest = false;

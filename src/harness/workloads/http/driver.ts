@@ -10,6 +10,7 @@ import { inTurn } from '../addresses.ts';
 import { watchBody } from '../clients/reported-failure.ts';
 import type { Caller, Driver, DriverContext, Invoke, Saturate } from '../driver.ts';
 import { Hints } from '../hints.ts';
+import { findMissingField } from '../users/missing-fields.ts';
 import type { Answer } from '../operation.ts';
 import { REQUEST_FAILED } from '../request-options.ts';
 import { prepareAutocannon } from './autocannon.ts';
@@ -99,6 +100,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     if (this.#make === undefined) return this.#start(operation, request, connections, caller, timeoutMs);
     const refuse = (error: unknown) =>
       answerLater(caller, { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) });
+    let data: object;
     const start = (made: unknown, to: Caller) => {
       let outgoing: Outgoing;
       try {
@@ -106,12 +108,16 @@ export class HttpDriver implements Driver<NumberedAction> {
       } catch (error) {
         return refuse(error);
       }
+      const problem = findMissingField(outgoing.locateMissingValue(), data);
+      if (problem !== undefined) return answerLater(to, { outcome: 'fail', ...problem });
       this.#inspect(outgoing);
       this.#start(operation, outgoing, connections, to, timeoutMs);
     };
     let made: unknown;
     try {
-      made = this.#make(this.#users.contextOf(operation));
+      const context = this.#users.contextOf(operation);
+      data = context.data;
+      made = this.#make(context);
     } catch (error) {
       return refuse(error);
     }

@@ -5,7 +5,7 @@ import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
 import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { type CallProtocol, findCallProtocol } from '../clients/call-protocol.ts';
-import { findMissingValue } from '../hints.ts';
+import { findMissingValue, locateMissingValue, type MissingValue } from '../hints.ts';
 import type { RequestLine } from '../operation.ts';
 import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { isMethod, type ValidHttp, withHeaders, withType } from './options.ts';
@@ -128,6 +128,10 @@ export class Outgoing {
   findMissingValue(): string | undefined {
     if (this.#missingValue === null) this.#missingValue = findMissingValue(this.#given.path, this.#given.headers);
     return this.#missingValue;
+  }
+
+  locateMissingValue(): MissingValue | undefined {
+    return this.findMissingValue() === undefined ? undefined : locateMissingValue(this.#given.path, this.#given.headers);
   }
 
   options(traceparent: string | undefined): Dispatcher.DispatchOptions {

@@ -247,7 +247,7 @@ function noColumn(name: string, names: readonly string[]): string {
 }
 
 /** Matches property names that JavaScript and its libraries probe on any object. Reading them must not throw. */
-const PROBES = /^(then|toJSON|inspect|length|nodeType|asymmetricMatch|[$@_]{2}.*)$/;
+export const PROBES: RegExp = /^(then|toJSON|inspect|length|nodeType|asymmetricMatch|[$@_]{2}.*)$/;
 
 /**
  * Returns a prototype for rows that throws for unknown columns. A misspelled column would otherwise send the text 'undefined'.

@@ -8,6 +8,7 @@ import { rememberSecretsOfRow } from '../../../runtime/hidden-values.ts';
 import { type CsvLayout, csvRowReader, indexCsv } from './csv.ts';
 import { allocateIndex, endOfLine, nextLine, skipBlanks, toUtf8 } from './file-text.ts';
 import { frozen } from './frozen.ts';
+import { FieldWatch } from './missing-fields.ts';
 import type { RowOptions } from './options.ts';
 
 const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine', 'unitsRow'] as const;
@@ -67,8 +68,9 @@ export function readContent(file: Buffer, options: RowOptions): FileContent {
  */
 export function openRows(content: FileContent, file: string): Rows {
   const all = 'list' in content ? content.list : indexedRows(content, file);
+  const fields = 'list' in content || content.csv === undefined ? new FieldWatch(file, all) : undefined;
   const make = (index: number): unknown => {
-    const row = frozen(all.at(index));
+    const row = frozen(fields === undefined ? all.at(index) : fields.watch(all.at(index)));
     rememberSecretsOfRow(row);
     return row;
   };
