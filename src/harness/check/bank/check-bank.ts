@@ -27,6 +27,7 @@ import {
   type Transfer,
   transfersOf,
 } from './accounts.ts';
+import { borrowTransfers } from './borrow.ts';
 import { type Impossibility, Ledger } from './ledger.ts';
 import { bankModel, STEPS_PER_TRY, toOperation } from './model.ts';
 import { OrderSearch } from './order-search.ts';
@@ -180,10 +181,12 @@ class BankCheck {
     const search = new OrderSearch({ ...recorded, reads }, this.#effort);
     for (let round = 0; round < MAX_ROUNDS && !(await this.#deadline.hasPassed()); round++) {
       const before = this.#effort.steps;
-      for (const _ of search.repair(round)) if (await this.#deadline.hasPassed()) break;
+      for (const _ of search.repair(round)) if (this.#deadline.isDue && (await this.#deadline.hasPassed())) break;
       const wrong = search.findWrongPeriods();
       if (wrong.length === 0) return undefined;
       if (round < ROUNDS_BEFORE_PROOFS) continue;
+      const mayBorrow = allowed !== recorded && round % 2 === 0 && !this.#deadline.isOver;
+      if (mayBorrow && borrowTransfers(search.periods, search.unused, this.#effort) !== undefined) return undefined;
       const suspects = new Set(wrong.map(({ read }) => read?.operation));
       const proof = await this.#refute(ledger, allowed.reads, suspects, round, (this.#effort.steps - before) / 4);
       if (proof !== undefined) return proof;

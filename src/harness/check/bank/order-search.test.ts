@@ -2,27 +2,34 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { pairOperations } from '../operation.ts';
 import { BANK_ROWS } from '../testing/at-size/banks.ts';
+import { borrowTransfers } from './borrow.ts';
 import { OrderSearch } from './order-search.ts';
+
+async function beginSearch(seed, row, shape = {}) {
+  const events = [];
+  const load = { random: new Random(seed), operations: 2_000, clients: 40, hasOutage: true, ...shape };
+  row.simulate({ ...load, onEvent: (event) => events.push(event) }, undefined);
+  const timed = (await pairOperations(events))
+    .filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'unknown' && f === 'transfer'))
+    .map((operation) => ({ operation, calledAt: operation.calledAt, returnedAt: operation.returnedAt }));
+  const transfers = timed
+    .filter(({ operation }) => operation.f === 'transfer')
+    .map((each) => ({ ...each, ...each.operation.input }));
+  const reads = timed
+    .filter(({ operation }) => operation.f !== 'transfer')
+    .map((each) => ({ ...each, balances: each.operation.output }));
+  const balances = Array.from({ length: 12 }, () => 100);
+  if (row.consistency !== undefined) for (const read of reads.slice(0, -1)) read.calledAt = -1;
+  const search = new OrderSearch({ start: [...balances], transfers, reads }, { steps: 0 });
+  return { search, transfers, reads, balances };
+}
 
 // The search keeps its sums up to date move by move. This test adds them up again, in histories that need all its kinds of moves.
 test.each([1, 2, 3])(
   'the order that is found keeps real time, and explains every read: seed %i',
   { tags: 'heavy' },
   async (seed) => {
-    const events = [];
-    const load = { random: new Random(seed), operations: 2_000, clients: 40, hasOutage: true };
-    BANK_ROWS[0].simulate({ ...load, onEvent: (event) => events.push(event) }, undefined);
-    const timed = (await pairOperations(events))
-      .filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'unknown' && f === 'transfer'))
-      .map((operation) => ({ operation, calledAt: operation.calledAt, returnedAt: operation.returnedAt }));
-    const transfers = timed
-      .filter(({ operation }) => operation.f === 'transfer')
-      .map((each) => ({ ...each, ...each.operation.input }));
-    const reads = timed
-      .filter(({ operation }) => operation.f !== 'transfer')
-      .map((each) => ({ ...each, balances: each.operation.output }));
-    const balances = Array.from({ length: 12 }, () => 100);
-    const search = new OrderSearch({ start: [...balances], transfers, reads }, { steps: 0 });
+    const { search, transfers, reads, balances } = await beginSearch(seed, BANK_ROWS[0]);
     // The search begins at a late round, in which it also mends periods by subset sums.
     for (let round = 9; round < 100; round++) Array.from(search.repair(round));
     expect(search.findWrongPeriods()).toEqual([]);
@@ -45,3 +52,28 @@ test.each([1, 2, 3])(
     expect(wrong).toEqual([]);
   },
 );
+
+test('without real time, wrong periods borrow transfers, and each still takes effect once', { tags: 'heavy' }, async () => {
+  const { search, transfers, balances } = await beginSearch(1, BANK_ROWS[1], {
+    operations: 8_000,
+    clients: 20,
+    hasOutage: false,
+  });
+  let borrowed;
+  for (let round = 0; round < 100 && borrowed === undefined; round++) {
+    Array.from(search.repair(round));
+    borrowed = borrowTransfers(search.periods, search.unused, { steps: 0 });
+  }
+  expect(search.findWrongPeriods().length).toBeGreaterThan(0);
+  const used = new Set(borrowed.flat());
+  expect(used.size).toBe(borrowed.flat().length);
+  expect(transfers.filter((each) => each.operation.outcome === 'ok' && !used.has(each))).toEqual([]);
+  const wrong = search.periods.filter(({ read }, at) => {
+    for (const { from, to, amount } of borrowed[at]) {
+      balances[from] -= amount;
+      balances[to] += amount;
+    }
+    return read !== undefined && String(read.balances) !== String(balances);
+  });
+  expect(wrong).toEqual([]);
+});

@@ -5,6 +5,7 @@
 // order, and repairs the stretches in which the guess is wrong. It can find an order, but never shows that there is none.
 
 import { firstWhere } from '../../../runtime/bisect.ts';
+import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Effort } from '../deadline.ts';
@@ -28,6 +29,8 @@ const SWEEPS_PER_ROUND = 10;
 const WIDE_SHARE = 0.3;
 /** Share of the late attempts near unanswered transfers that are kept even if they are worse. */
 const WORSE_SHARE = 0.2;
+/** A guess may misplace a stale read by as many positions as reads lag, but seldom by more than these. */
+const MAX_LAG = 200;
 /** Maximum number of transfers from long ago that one attempt considers. */
 const MAX_BACKLOG = 200;
 /** From this round on, few errors remain that the acknowledged transfers can mend, so the others may be spent on them. */
@@ -58,8 +61,10 @@ export class OrderSearch {
     const meanAmount = transfers.length === 0 ? 1 : sum(transfers, ({ amount }) => amount) / transfers.length;
     this.#annealing = { random: new Random(1), effort, meanAmount, meanDuration };
     const positions = answered.reduce((last, { operation }) => Math.max(last, operation.returnedAt), 1);
-    this.#overlap = Math.max(1, (meanDuration * reads.length) / positions);
     this.#periods = guessOrder(history, this.#annealing);
+    const lags = this.#periods.map(({ read, at }) => Math.max(0, (read?.operation.calledAt ?? 0) - at));
+    const lag = Math.min(medianOf(lags), MAX_LAG);
+    this.#overlap = Math.max(1, ((meanDuration + lag) * reads.length) / positions);
     this.#unused = transfers.filter(isUnanswered);
   }
 
@@ -68,12 +73,16 @@ export class OrderSearch {
     return this.#periods;
   }
 
+  get unused(): readonly Transfer[] {
+    return this.#unused;
+  }
+
   /** Returns the periods whose transfers do not explain their read, or overdraw an account. Without any, the order is found. */
   findWrongPeriods(): Period[] {
     return this.#periods.filter((_, at) => !this.#isRight(at));
   }
 
-  /** Makes one attempt at each wrong stretch, and yields after each. A later round works harder. */
+  /** Makes one attempt at each wrong stretch, and yields often, so that the caller can stop it. A later round works harder. */
   *repair(round: number): Generator<void> {
     const { random } = this.#annealing;
     const last = this.#periods.length - 1;
@@ -82,7 +91,7 @@ export class OrderSearch {
       const attempt = this.#planAttempt(round);
       const end = this.#findEndOfErrors(at, Math.min(last, at + 5 * attempt.reach + 8));
       const first = Math.max(1, at - random.integer(0, attempt.reach));
-      this.#anneal(first, Math.min(last, end + random.integer(0, attempt.reach)), attempt, round);
+      yield* this.#anneal(first, Math.min(last, end + random.integer(0, attempt.reach)), attempt, round);
       if (round >= FIRST_MENDING_ROUND) for (let each = at; each <= end; each++) this.#mend(each, round);
       at = end;
       yield;
@@ -111,15 +120,17 @@ export class OrderSearch {
   }
 
   /** Anneals the periods from `first` to `last`, and usually keeps the result only if it is no worse. */
-  #anneal(first: number, last: number, { sweeps, firstColdness }: Attempt, round: number): void {
+  *#anneal(first: number, last: number, { sweeps, firstColdness }: Attempt, round: number): Generator<void> {
     const before = this.#periodAt(first - 1);
     const old = this.#periods.slice(first, last + 1);
     const offered = this.#drawUnused(before.at, this.#periodAt(last).at, round);
-    const stretch = new Stretch(before, old, offered, this.#annealing);
+    const leeway = this.#annealing.meanDuration * 3 * (1 + this.#annealing.random.float() * round);
+    const stretch = new Stretch(before, old, offered, leeway, this.#annealing);
     const cooling = Math.max(0, COOL - firstColdness) / sweeps;
     for (let sweep = 0; sweep < sweeps + 2; sweep++) {
       stretch.sweep(sweep < sweeps ? firstColdness + sweep * cooling : FROZEN);
       if (stretch.isExplained) break;
+      yield;
     }
     const { periods, unused } = stretch.result();
     // Unanswered transfers can make wrong periods look right, and leave one error that no better state is near to.

@@ -49,6 +49,8 @@ interface MovingPeriod {
   readonly read: BalancesRead | undefined;
   readonly balances: readonly number[];
   readonly missing: number[];
+  readonly earliest: number;
+  readonly latest: number;
   at: number;
   /** Number of the stretch's transfers before the read. */
   end: number;
@@ -88,6 +90,16 @@ export function drawInstant(start: number, stop: number, random: Random): number
   return start + (stop - start) * (0.05 + 0.9 * random.float());
 }
 
+/** Returns the span in which a read may move. One that may be stale could be anywhere, so it stays near its instant. */
+function limitRead(read: BalancesRead | undefined, at: number, leeway: number): Pick<MovingPeriod, 'earliest' | 'latest'> {
+  if (read === undefined) return { earliest: at, latest: at };
+  const { calledAt, returnedAt, operation } = read;
+  return {
+    earliest: Math.max(calledAt, Math.min(operation.calledAt, at - leeway)),
+    latest: at < operation.calledAt ? Math.min(returnedAt, at + leeway) : returnedAt,
+  };
+}
+
 export class Stretch {
   readonly #annealing: Annealing;
   readonly #slope: number;
@@ -103,14 +115,17 @@ export class Stretch {
   readonly #left: number[];
   readonly #drift: number[];
 
-  /** @param unused unanswered transfers that take no effect so far, and may take effect in the stretch */
-  constructor(before: Period, periods: readonly Period[], unused: readonly Transfer[], annealing: Annealing) {
+  /**
+   * @param unused unanswered transfers that take no effect so far, and may take effect in the stretch
+   * @param leeway how far a stale read may move
+   */
+  constructor(before: Period, periods: readonly Period[], unused: readonly Transfer[], leeway: number, annealing: Annealing) {
     this.#annealing = annealing;
     this.#slope = SIZE_ENERGY / annealing.meanAmount;
     this.#left = [...before.missing];
     this.#drift = [...before.missing];
     this.#periods = [before, ...periods].map(({ read, balances, at, missing }) => {
-      return { read, balances, at, missing: [...missing], end: 0 };
+      return { read, balances, ...limitRead(read, at, leeway), at, missing: [...missing], end: 0 };
     });
     const end = (periods.at(-1) as Period).at;
     const placed = [
@@ -237,15 +252,14 @@ export class Stretch {
 
   #drawRead(moving: MovingPeriod, coldness: number): void {
     const periods = this.#periods;
-    const { missing, balances } = moving;
-    const { calledAt, returnedAt } = moving.read as BalancesRead;
+    const { missing, balances, earliest, latest } = moving;
     let first = periods.indexOf(moving);
     periods.splice(first, 1);
     addTo(this.#periodAt(first).missing, missing);
-    while (first > 1 && this.#periodAt(first - 1).at > calledAt) first--;
+    while (first > 1 && this.#periodAt(first - 1).at > earliest) first--;
     let count = 0;
     this.#drift.fill(0);
-    for (let at = 1; at < periods.length && this.#periodAt(at - 1).at < returnedAt; at++) {
+    for (let at = 1; at < periods.length && this.#periodAt(at - 1).at < latest; at++) {
       if (at >= first) count = this.#listSplits(moving, at, count);
       addTo(this.#drift, this.#periodAt(at).missing);
     }
@@ -258,7 +272,7 @@ export class Stretch {
     moving.end = place - at;
     const start = moving.end > previous.end ? this.#transferAt(moving.end - 1).at : previous.at;
     const stop = moving.end < next.end ? this.#transferAt(moving.end).at : next.at;
-    moving.at = drawInstant(Math.max(start, calledAt), Math.min(stop, returnedAt), this.#annealing.random);
+    moving.at = drawInstant(Math.max(start, earliest), Math.min(stop, latest), this.#annealing.random);
     addTo(addTo(missing.fill(0), balances), previous.balances, -1);
     for (let member = previous.end; member < moving.end; member++) move(missing, this.#transferAt(member).transfer, -1);
     addTo(next.missing, missing, -1);
@@ -266,8 +280,7 @@ export class Stretch {
   }
 
   /** Adds each way in which a read can split a period to the `count` choices so far, and returns their new number. */
-  #listSplits({ read, balances }: MovingPeriod, at: number, count: number): number {
-    const { calledAt, returnedAt } = read as BalancesRead;
+  #listSplits({ balances, earliest, latest }: MovingPeriod, at: number, count: number): number {
     const previous = this.#periodAt(at - 1);
     const period = this.#periodAt(at);
     const whole = period.missing;
@@ -289,10 +302,10 @@ export class Stretch {
       energy += energyAt(account) - share * this.#energy(whole[account] as number);
     }
     this.#annealing.effort.steps += left.length / 2;
-    let start = Math.max(previous.at, calledAt);
-    for (let member = previous.end; start < returnedAt; member++) {
+    let start = Math.max(previous.at, earliest);
+    for (let member = previous.end; start < latest; member++) {
       const next = member < period.end ? this.#transferAt(member) : undefined;
-      const stop = Math.min(next?.at ?? period.at, returnedAt);
+      const stop = Math.min(next?.at ?? period.at, latest);
       if (stop > start) {
         this.#energies[count] = energy;
         this.#weights[count] = stop - start;

@@ -77,7 +77,7 @@ export function findSum<Each extends Payment>(
     if (slackOf(tightest) < 0) return 'impossible';
     if (effort.steps > until) return 'gave up';
     // A payment mends two accounts at most.
-    if (chosen.length + missing.filter((amount) => amount !== 0).length / 2 > maxSize) {
+    if (chosen.length + missing.filter((amount) => amount !== 0).length / 2 > Math.min(maxSize, MAX_CHOSEN)) {
       isCutShort = true;
       return 'impossible';
     }
