@@ -25,6 +25,8 @@ const MAX_STEPS = 2_000_000_000;
 /** Steps for all other models, which only add detail to the verdict: so many, and so many more for each transaction. */
 const DETAIL_STEPS = 1_000_000;
 const DETAIL_STEPS_EACH = 100;
+/** Steps for each transaction, to prepare a search. */
+const SET_UP_STEPS = 20;
 /** Steps for trying the writers that repeated values leave open, and for the general search. They take a few seconds. */
 const AMBIGUOUS_STEPS = 10_000_000;
 /** Maximum number of transactions in an explanation. */
@@ -56,7 +58,11 @@ export async function checkRegisterTransactions(operations: readonly Operation[]
       (IN_SESSIONS.has(consistency) && !IN_SESSIONS.has(model) && model !== 'strict-serializable');
     if (holding.has(model) || !isPossible || deadline.isTimeOver) continue;
     const effort = model === consistency ? { steps: 0 } : detailEffort;
-    const steps = model === consistency ? MAX_STEPS : DETAIL_STEPS + DETAIL_STEPS_EACH * operations.length;
+    // If the requested model holds, the stronger ones are worth less time.
+    const detailSteps = DETAIL_STEPS + (holding.has(consistency) ? 0 : DETAIL_STEPS_EACH * operations.length);
+    const steps = model === consistency ? MAX_STEPS : detailSteps;
+    if (model !== consistency && model !== 'read-uncommitted' && effort.steps + SET_UP_STEPS * operations.length > steps)
+      continue;
     const limits = { ...options, ...deadline.limitsLeft, maxSteps: Math.min(steps, options.maxSteps ?? steps) };
     // Read uncommitted forbids only what the dependencies show.
     const own = model === 'read-uncommitted' ? undefined : await searchOrder(operations, readsFrom, model, limits, effort);
@@ -121,7 +127,7 @@ async function searchOrder(
   let involved: readonly Operation[] | undefined;
   for (const accesses of readsFrom.possibilities()) {
     if (await deadline.hasPassed()) return { outcome: 'gave up' };
-    effort.steps += 20 * operations.length;
+    effort.steps += SET_UP_STEPS * operations.length;
     if (!Array.isArray(accesses)) {
       involved ??= [accesses];
       continue;

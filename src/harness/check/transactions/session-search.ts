@@ -27,12 +27,14 @@ export async function searchSessionOrder(
   const instants = guessInstants(accesses);
   const known = [...connectReads(accesses), ...orders.flatMap((each) => [...connectSessions(accesses, each, instants)])];
   const order = new DynamicOrder<Dependency>(instants, effort);
+  // Nothing is older than the initial value.
+  const add = (edge: Dependency): Dependency[] | undefined => (edge.to === INITIAL_WRITER ? [edge] : order.add(edge));
   const impossible = (cycle: readonly Dependency[]): OrderOutcome => {
     const nodes = new Set(cycle.flatMap(({ from, reader = from }) => [from, reader]));
     return { outcome: 'impossible', involved: [...nodes].filter((node) => node < accesses.length) };
   };
-  for (const edge of orders.length === 0 ? known : [...known, ...connectOwnWrites(accesses)]) {
-    const cycle = order.add(edge);
+  for (const edge of orders.length === 0 ? known : [...known, ...connectOwnWrites(accesses), ...connectFinalReads(accesses)]) {
+    const cycle = add(edge);
     if (cycle !== undefined) return impossible(cycle);
     if (deadline.isDue && (await deadline.hasPassed())) return { outcome: 'gave up' };
   }
@@ -41,20 +43,16 @@ export async function searchSessionOrder(
   const findKnown = createKnowledge(order, effort);
   for (let reader = playback.next(); reader !== undefined; reader = playback.next()) {
     if (deadline.isDue && (await deadline.hasPassed())) return { outcome: 'gave up' };
-    const { reads = [], operation } = accesses[reader] ?? {};
+    const reads = accesses[reader]?.reads ?? [];
     let older: Dependency | undefined;
     for (const { key, writer } of reads) {
       if (older !== undefined || playback.lastWriter(key) === writer) continue;
-      const newer = playback.writersAfter(key, writer);
-      // A final read knows all writes that returned before it.
-      const missed = operation?.isFinal
-        ? newer.find((other) => (accesses[other] as Access).operation.returnedAt < operation.calledAt)
-        : findKnown(reader, newer);
+      const missed = findKnown(reader, playback.writersAfter(key, writer));
       if (missed !== undefined) older = { from: missed, to: writer, kind: 'older', reader };
     }
     if (older === undefined) playback.play(reader);
     else {
-      const cycle = older.to === INITIAL_WRITER ? [older] : order.add(older);
+      const cycle = add(older);
       if (cycle !== undefined) return impossible(cycle);
     }
   }
@@ -119,5 +117,18 @@ function* connectOwnWrites(accesses: readonly Access[]): Generator<Dependency> {
       if (from !== undefined) yield { from, to, kind: 'own write' };
       latest.set(`${operation.process} ${key}`, to);
     }
+  }
+}
+
+/** A final read knows all writes that returned before it. */
+function* connectFinalReads(accesses: readonly Access[]): Generator<Dependency> {
+  const writers: number[][] = [];
+  for (const [reader, { operation, reads, writes }] of accesses.entries()) {
+    for (const { key, writer: to } of operation.isFinal === true ? reads : []) {
+      for (const from of writers[key] ?? [])
+        if (from !== to && (accesses[from] as Access).operation.returnedAt < operation.calledAt)
+          yield { from, to, kind: 'older', reader };
+    }
+    for (const key of writes) (writers[key] ??= []).push(reader);
   }
 }
