@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'rolldown';
 
 /** Packages that every run loads, that consist of many modules, and whose objects are not shared with users' code. */
-const BUNDLED_PACKAGES = /^zod(\/|$)/;
+const BUNDLED_PACKAGES = /^(zod|eventsource-parser)(\/|$)/;
 /** Stack traces count this folder as Windtunnel's own. */
 const CHUNKS = 'src/harness/chunks';
 const BROWSER_CODE = 'src/harness/report/page/client/';
