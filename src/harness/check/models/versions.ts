@@ -7,7 +7,7 @@ import { findZoneConflict } from '../linearizability/zones.ts';
 import { type Conflict, type Deciding, ILLEGAL, keyOf, type Model } from './model.ts';
 import { registerModel } from './register.ts';
 
-/** What a versioned register needs to know to decide. */
+/** The facts from which a versioned register is decided. */
 export interface VersionedRegister {
   readonly model: Model;
   readonly initial: { readonly version: number | null; readonly value: unknown };

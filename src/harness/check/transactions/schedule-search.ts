@@ -57,7 +57,7 @@ export async function searchSchedule(
   ).run(deadline);
 }
 
-/** What must follow the transactions that returned before it was called. Final reads always follow the writers among them. */
+/** The steps that follow all transactions that returned before their call. Final reads always follow such writers. */
 type Timely = 'all' | 'commits' | 'final reads';
 
 /** Transaction t begins at the node `width * t`, and ends `width - 1` nodes later. Nodes for instants of real time follow. */

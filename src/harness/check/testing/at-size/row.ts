@@ -29,7 +29,7 @@ export interface AtSizeRow {
   readonly simulate: (load: SimulatedLoad, anomaly: string | undefined) => void;
 }
 
-/** What the clients of a simulated system do. */
+/** The behaviour of the clients of a simulated system. */
 export interface Script {
   /** One turn of a client, of one or more calls. @param begun number of calls that all clients have begun */
   readonly turn: (begun: number) => SimulatedClient;
