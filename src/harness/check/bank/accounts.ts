@@ -48,6 +48,11 @@ export interface BankHistory {
   readonly reads: readonly BalancesRead[];
 }
 
+/** Returns the final read that was called last. Under any consistency model, it must show all acknowledged transfers. */
+export function findFinalRead({ reads }: BankHistory): BalancesRead | undefined {
+  return reads.findLast(({ operation }) => operation.isFinal === true);
+}
+
 /** Parses a history's `initial` into account balances. @throws HistoryStructureError if it is missing or invalid */
 export function bankStartOf(initial: unknown): BankStart {
   if (Array.isArray(initial) && initial.length > 0 && initial.every((each) => Number.isSafeInteger(each) && each >= 0))

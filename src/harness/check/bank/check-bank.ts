@@ -19,6 +19,7 @@ import {
   coinsIn,
   describeBankOperation,
   END,
+  findFinalRead,
   isAnsweredRead,
   isUnanswered,
   type Money,
@@ -27,10 +28,10 @@ import {
   type Transfer,
   transfersOf,
 } from './accounts.ts';
-import { borrowTransfers } from './borrow.ts';
 import { type Impossibility, Ledger } from './ledger.ts';
 import { bankModel, STEPS_PER_TRY, toOperation } from './model.ts';
 import { OrderSearch } from './order-search.ts';
+import { redistributeTransfers } from './redistribute.ts';
 import { move } from './sums.ts';
 
 interface BankOptions extends SearchLimits {
@@ -179,14 +180,15 @@ class BankCheck {
       allowed === recorded || read.operation.isFinal ? read : { ...read, calledAt: -1 },
     );
     const search = new OrderSearch({ ...recorded, reads }, this.#effort);
+    const final = findFinalRead(recorded);
     for (let round = 0; round < MAX_ROUNDS && !(await this.#deadline.hasPassed()); round++) {
+      const mayRedistribute = allowed !== recorded && round % 2 === 0;
+      if (mayRedistribute && redistributeTransfers(search, final, this.#effort) !== undefined) return undefined;
       const before = this.#effort.steps;
       for (const _ of search.repair(round)) if (this.#deadline.isDue && (await this.#deadline.hasPassed())) break;
       const wrong = search.findWrongPeriods();
       if (wrong.length === 0) return undefined;
       if (round < ROUNDS_BEFORE_PROOFS) continue;
-      const mayBorrow = allowed !== recorded && round % 2 === 0 && !this.#deadline.isOver;
-      if (mayBorrow && borrowTransfers(search.periods, search.unused, this.#effort) !== undefined) return undefined;
       const suspects = new Set(wrong.map(({ read }) => read?.operation));
       const proof = await this.#refute(ledger, allowed.reads, suspects, round, (this.#effort.steps - before) / 4);
       if (proof !== undefined) return proof;
@@ -240,7 +242,7 @@ class BankCheck {
 
 /** Lets all operations overlap. Only the last final read still follows the transfers that had returned before it. */
 function withoutRealTime(history: BankHistory): BankHistory {
-  const final = history.reads.findLast(({ operation }) => operation.isFinal === true);
+  const final = findFinalRead(history);
   const untimed = <Each extends Timed>(timed: Each): Each => ({ ...timed, calledAt: 0, returnedAt: END });
   const transfers = history.transfers.map((transfer) => {
     if (isUnanswered(transfer)) return { ...transfer, calledAt: 0 };

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { pairOperations } from '../operation.ts';
 import { BANK_ROWS } from '../testing/at-size/banks.ts';
-import { borrowTransfers } from './borrow.ts';
 import { OrderSearch } from './order-search.ts';
+import { redistributeTransfers } from './redistribute.ts';
 
 async function beginSearch(seed, row, shape = {}) {
   const events = [];
@@ -53,27 +53,31 @@ test.each([1, 2, 3])(
   },
 );
 
-test('without real time, wrong periods borrow transfers, and each still takes effect once', { tags: 'heavy' }, async () => {
-  const { search, transfers, balances } = await beginSearch(1, BANK_ROWS[1], {
-    operations: 8_000,
-    clients: 20,
-    hasOutage: false,
-  });
-  let borrowed;
-  for (let round = 0; round < 100 && borrowed === undefined; round++) {
-    Array.from(search.repair(round));
-    borrowed = borrowTransfers(search.periods, search.unused, { steps: 0 });
-  }
-  expect(search.findWrongPeriods().length).toBeGreaterThan(0);
-  const used = new Set(borrowed.flat());
-  expect(used.size).toBe(borrowed.flat().length);
-  expect(transfers.filter((each) => each.operation.outcome === 'ok' && !used.has(each))).toEqual([]);
-  const wrong = search.periods.filter(({ read }, at) => {
-    for (const { from, to, amount } of borrowed[at]) {
+test.each([false, true])(
+  'without real time, the transfers are dealt out again, and each takes effect once: outage %s',
+  { tags: 'heavy' },
+  async (hasOutage) => {
+    const { search, transfers, reads, balances } = await beginSearch(1, BANK_ROWS[1], {
+      operations: 8_000,
+      clients: 20,
+      hasOutage,
+    });
+    let order;
+    for (let round = 0; round < 5 && order === undefined; round++) {
+      Array.from(search.repair(round));
+      order = redistributeTransfers(search, reads.at(-1), { steps: 0 });
+    }
+    expect(search.findWrongPeriods().length).toBeGreaterThan(0);
+    const used = new Set(order);
+    expect(used.size).toBe(order.length);
+    expect(order.at(-1)).toBe(reads.at(-1));
+    expect([...transfers, ...reads].filter((each) => each.operation.outcome === 'ok' && !used.has(each))).toEqual([]);
+    const wrong = order.filter(({ from, to, amount, balances: seen }) => {
+      if (seen !== undefined) return String(seen) !== String(balances);
       balances[from] -= amount;
       balances[to] += amount;
-    }
-    return read !== undefined && String(read.balances) !== String(balances);
-  });
-  expect(wrong).toEqual([]);
-});
+      return balances[from] < 0;
+    });
+    expect(wrong).toEqual([]);
+  },
+);
