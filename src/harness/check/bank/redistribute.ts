@@ -2,6 +2,7 @@
 // and the transfers are dealt out again. Each read gets transfers that lead straight to its balances. That needs less money than
 // the system moved, because real transfers partly cancel each other. The last read gets all that are left.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Effort } from '../deadline.ts';
 import { type BalancesRead, isUnanswered, type Transfer } from './accounts.ts';
 import type { OrderSearch } from './order-search.ts';
@@ -10,6 +11,8 @@ import { addTo, findSum, move } from './sums.ts';
 
 /** Steps for one subset sum. They take some milliseconds. */
 const MAX_STEPS = 200_000;
+/** A right period keeps its transfers if its read needs this share of their money. Chosen on simulated banks; it only affects speed. */
+const MIN_NEEDED_SHARE = 0.7;
 
 /**
  * Returns an order of the reads and transfers that explains every read, and overdraws no account. Undefined if none was found.
@@ -27,17 +30,40 @@ export function redistributeTransfers(
   const used = periods.flatMap(({ transfers }) => transfers.map(({ transfer }) => transfer));
   const applied = final === undefined ? used : fitToFinalRead(used, unused, addTo([...final.balances], balances, -1), effort);
   if (applied === undefined) return undefined;
-  const stock = new Stock(applied, balances.length, effort);
+  const kept = listEconomicalPeriods(periods, final);
+  const reserved = new Set([...kept.values()].flat());
+  const stock = new Stock(
+    applied.filter((transfer) => !reserved.has(transfer)),
+    balances.length,
+    effort,
+  );
   const order: (Transfer | BalancesRead)[] = [];
   for (const read of reads) {
     if (read === final) continue;
-    const transfers = stock.takeSum(addTo([...read.balances], balances, -1));
+    const transfers = kept.get(read) ?? stock.takeSum(addTo([...read.balances], balances, -1));
     if (transfers === undefined || !payInTurn(transfers, balances, order, effort)) return undefined;
     order.push(read);
   }
   if (!payInTurn(stock.listRest(), balances, order, effort)) return undefined;
   if (final !== undefined) order.push(final);
   return order;
+}
+
+/** Returns, by their reads, the right periods whose transfers hardly cancel each other. Dealing those out again would gain little. */
+function listEconomicalPeriods(periods: readonly Period[], final: BalancesRead | undefined): Map<BalancesRead, Transfer[]> {
+  const kept = new Map<BalancesRead, Transfer[]>();
+  for (const [at, { read, balances, transfers: placed, missing }] of periods.entries()) {
+    if (read === undefined) continue;
+    // The final read moves to the end, so the periods from there on begin at other balances.
+    if (read === final) break;
+    if (missing.some((amount) => amount !== 0)) continue;
+    const transfers = placed.map(({ transfer }) => transfer);
+    const change = addTo([...balances], (periods[at - 1] as Period).balances, -1);
+    const needed = sum(change, Math.abs) / 2;
+    if (!transfers.some(isUnanswered) && needed >= MIN_NEEDED_SHARE * sum(transfers, ({ amount }) => amount))
+      kept.set(read, transfers);
+  }
+  return kept;
 }
 
 /** Adds and removes unanswered transfers until all transfers add up to `change`. */
@@ -68,7 +94,7 @@ function payInTurn(
   const owed = Map.groupBy(transfers, ({ from }) => from);
   while (owed.size > 0) {
     effort.steps += owed.size;
-    const richest = owed.keys().reduce((a, b) => ((balances[a] as number) >= (balances[b] as number) ? a : b));
+    const richest = [...owed.keys()].reduce((a, b) => ((balances[a] as number) >= (balances[b] as number) ? a : b));
     const debts = owed.get(richest) as Transfer[];
     const transfer = debts.pop() as Transfer;
     if (debts.length === 0) owed.delete(richest);
