@@ -3,7 +3,7 @@ import { runScript } from '../../k6/testing/run-script.ts';
 import type { FlowContext } from '../function/inputs.ts';
 import { flowOf } from '../testing/flow-of.ts';
 import { httpServer } from '../testing/servers.ts';
-import { LoginWatch } from './login-watch.ts';
+import { describeIdentity, LoginWatch } from './login-watch.ts';
 
 type Run = (context: FlowContext) => Promise<unknown>;
 
@@ -80,6 +80,31 @@ test('a user remembers only 100 requests', () => {
   for (const page of [0, 1]) visit(page, 'login-page');
   watch.beginIteration();
   expect([visit(0, 'login-page'), visit(1, 'login-page')]).toEqual([undefined, 'UNEXPECTED_REDIRECT']);
+});
+
+/** Returns the first of 30 iterations that fails. Each sends a request to `pathOf` it, which is served only in the first three. */
+function findFirstFailure({ first = [], each = [], pathOf, headers = {} }) {
+  const watch = new LoginWatch();
+  const send = (method, path, end = 'served') =>
+    watch.judge({ method, url: new URL(path, 'http://shop.test'), identity: describeIdentity(headers), end });
+  for (const path of first) send('POST', path);
+  return Array.from({ length: 30 }, (_, iteration) => {
+    watch.beginIteration();
+    const problem = send('GET', pathOf(iteration), iteration < 3 ? 'served' : 'login-page');
+    for (const path of each) send('POST', path);
+    send('GET', '/');
+    return problem;
+  }).findIndex(Boolean);
+}
+
+test.each([
+  ['each iteration has a public write', { first: ['/login'], each: ['/track'], pathOf: () => '/account' }, 13],
+  ['its URLs never repeat', { first: ['/api/token'], pathOf: (at) => `/orders/${1000 + at}?nonce=${at}` }, 13],
+  ['it sends a cookie as a header', { headers: { cookie: 'sid=1' }, pathOf: (at) => `/orders/${at}` }, 13],
+  ['it never had one', { pathOf: (at) => `/docs/${at}` }, -1],
+  ['it logs in again each time', { first: ['/login'], each: ['/login'], pathOf: (at) => `/orders/${at}` }, -1],
+])('a user without a session, if %s', (_, flow, expected) => {
+  expect(findFirstFailure(flow)).toBe(expected);
 });
 
 test.each([

@@ -2,6 +2,7 @@
 // not right after that, and not in one iteration after another for a page that it used to get.
 
 import { hashText, seedOfHash } from '../../../runtime/seed-hash.ts';
+import { maskPathValues } from '../../../telemetry/path-values.ts';
 import type { BodyProblem } from '../http/body-watcher.ts';
 import { isLoginPath, isLogoutPath } from '../http/login-page.ts';
 import { onlyReads } from '../http/options.ts';
@@ -9,6 +10,11 @@ import { UNEXPECTED_REDIRECT } from './expected-redirect.ts';
 
 /** Limit on the requests that one user remembers. The oldest is forgotten first. */
 const MAX_SERVED = 100;
+/**
+ * Iterations in which a route may end at the login page without being served in between, even if its URLs differ or the user has
+ * written meanwhile. The number is chosen: a lower one would accuse a flow that draws public and private pages at random.
+ */
+const MAX_ITERATIONS_WITHOUT_ROUTE = 10;
 
 const NOT_ACCEPTED: BodyProblem = {
   code: UNEXPECTED_REDIRECT,
@@ -30,18 +36,63 @@ export interface WatchedRequest {
   readonly end: 'served' | 'login-page' | 'other';
 }
 
+/** The end of an identity that has neither an `authorization` nor a `cookie`. */
+const NO_CREDENTIALS = describeIdentity({});
+
 /** Returns what tells a visit with credentials from one without. @param headers those that the user's code has set */
 export function describeIdentity(headers: Readonly<Record<string, string | undefined>>): string {
   return `${Object.keys(headers).join()} ${headers['authorization']} ${headers['cookie']}`;
 }
 
+/** Remembers which requests were served, and counts the iterations in which they have ended at the login page since. */
+class ServedRequests {
+  readonly #served = new Set<number>();
+  readonly #losses = new Map<number, { readonly iterations: number; readonly last: number }>();
+
+  get isEmpty(): boolean {
+    return this.#served.size === 0;
+  }
+
+  get hasLosses(): boolean {
+    return this.#losses.size > 0;
+  }
+
+  forget(): void {
+    this.#served.clear();
+    this.#losses.clear();
+  }
+
+  forgetLosses(): void {
+    this.#losses.clear();
+  }
+
+  addServed(key: number): void {
+    this.#losses.delete(key);
+    this.#served.add(key);
+    if (this.#served.size <= MAX_SERVED) return;
+    const oldest = this.#served.values().next().value as number;
+    this.#served.delete(oldest);
+    this.#losses.delete(oldest);
+  }
+
+  /** Returns the number of iterations with a loss, this one included. 0 if the request was never served. */
+  addLoss(key: number, iteration: number): number {
+    if (!this.#served.has(key)) return 0;
+    const before = this.#losses.get(key) ?? { iterations: 0, last: -1 };
+    const iterations = before.iterations + (before.last === iteration ? 0 : 1);
+    this.#losses.set(key, { iterations, last: iteration });
+    return iterations;
+  }
+}
+
 export class LoginWatch {
   #hasLoggedIn = false;
+  /** Whether the user has sent anything that may have given it a session. */
+  #mayHaveSession = false;
   #iteration = 0;
-  /** Hashes of the requests that were served. They cover the whole URL, because /docs/1 may be public and /docs/2 private. */
-  readonly #served = new Set<number>();
-  /** The iteration in which a served request first ended at the login page, by its hash. */
-  readonly #lostIn = new Map<number, number>();
+  /** Whole URLs are judged sooner than routes, because /docs/1 may be public and /docs/2 private. */
+  readonly #urls = new ServedRequests();
+  readonly #routes = new ServedRequests();
 
   beginIteration(): void {
     this.#hasLoggedIn = false;
@@ -52,12 +103,14 @@ export class LoginWatch {
   reset(): void {
     this.#hasLoggedIn = false;
     this.forgetSession();
+    this.#mayHaveSession = false;
   }
 
-  /** Call it when the user may have given up its session on purpose. */
+  /** Call it when the user's code has set a cookie, which may end one session and begin another. */
   forgetSession(): void {
-    this.#served.clear();
-    this.#lostIn.clear();
+    this.#urls.forget();
+    this.#routes.forget();
+    this.#mayHaveSession = true;
   }
 
   /** Takes each request that has succeeded so far. Returns its problem if it shows that the user is not logged in. */
@@ -71,32 +124,35 @@ export class LoginWatch {
   }
 
   #judgeSession({ method, url, identity, end }: WatchedRequest): BodyProblem | undefined {
-    if (this.#served.size > 0 && isLogout(method, url)) {
-      this.forgetSession();
+    if (!this.#urls.isEmpty && isLogout(method, url)) {
+      this.reset();
       return undefined;
     }
-    // A login may have any path, such as /api/token or /graphql, so every write that gets through may be one.
-    if (this.#lostIn.size > 0 && end !== 'login-page' && (!onlyReads(method) || isLoginPath(url.pathname))) this.#lostIn.clear();
+    if (end !== 'login-page') this.#noteTryToLogIn(method, url);
     if (end === 'other') return undefined;
-    const key = seedOfHash(hashText(`${method} ${url.href} ${identity}`));
+    const urlKey = seedOfHash(hashText(`${method} ${url.href} ${identity}`));
+    const hasSession = this.#mayHaveSession || !identity.endsWith(NO_CREDENTIALS);
+    const routeKey = hasSession
+      ? seedOfHash(hashText(`${method} ${maskPathValues(url.pathname, 'likely')} ${identity}`))
+      : undefined;
     if (end === 'served') {
-      this.#rememberServed(key);
+      this.#urls.addServed(urlKey);
+      if (routeKey !== undefined) this.#routes.addServed(routeKey);
       return undefined;
     }
-    if (!this.#served.has(key)) return undefined;
-    const lostIn = this.#lostIn.get(key) ?? this.#iteration;
-    this.#lostIn.set(key, lostIn);
+    const urlLosses = this.#urls.addLoss(urlKey, this.#iteration);
+    const routeLosses = routeKey === undefined ? 0 : this.#routes.addLoss(routeKey, this.#iteration);
     // The iteration that meets the end of the session gets the chance to log in again.
-    return lostIn < this.#iteration ? SESSION_LOST : undefined;
+    return urlLosses > 1 || routeLosses > MAX_ITERATIONS_WITHOUT_ROUTE ? SESSION_LOST : undefined;
   }
 
-  #rememberServed(key: number): void {
-    this.#lostIn.delete(key);
-    this.#served.add(key);
-    if (this.#served.size <= MAX_SERVED) return;
-    const oldest = this.#served.values().next().value as number;
-    this.#served.delete(oldest);
-    this.#lostIn.delete(oldest);
+  /** A login may have any path, such as /api/token or /graphql, so every write that gets through may be one. */
+  #noteTryToLogIn(method: string, { pathname }: URL): void {
+    if (!onlyReads(method)) this.#mayHaveSession = true;
+    if (!this.#urls.hasLosses && !this.#routes.hasLosses) return;
+    const isLogin = isLoginPath(pathname);
+    if (isLogin || !onlyReads(method)) this.#urls.forgetLosses();
+    if (isLogin) this.#routes.forgetLosses();
   }
 }
 
