@@ -103,7 +103,7 @@ export interface RunningSystem extends Parts {
   readonly extent?: SystemExtent | undefined;
   /** Notes on other observations, and on what could not be observed. Complete after `stop`. */
   readonly notes?: readonly string[] | undefined;
-  /** Reasons why a member may have died unseen. They make the run INVALID. Complete after `stop`. */
+  /** Reasons why a member may have died, or reached an outside server, unseen. They make the run INVALID. Complete after `stop`. */
   readonly blindSpots?: readonly string[] | undefined;
   /** Present if the system has links. Resolves with the times of each of their processes, always in the same order. */
   readonly readLinkTimes?: (() => Promise<readonly LinkTimes[]>) | undefined;

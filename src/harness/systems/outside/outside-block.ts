@@ -20,6 +20,8 @@ const REMEDY = "To let the load's writes reach such servers, use --writes, or re
 
 export class OutsideBlock implements LaunchGuard {
   readonly allowed: readonly AllowedServer[];
+  /** Restarts after which a member could not be blocked. They make the run INVALID. */
+  readonly blindSpots: string[] = [];
   readonly #options: OutsideBlockOptions;
   readonly #note: (note: string) => void;
   readonly #blocked: { readonly from: string; readonly address: string }[] = [];
@@ -49,13 +51,21 @@ export class OutsideBlock implements LaunchGuard {
 
   /** A container that starts again has a new network, which lacks the rules. */
   readonly onEvent = ({ type, member }: SystemEvent): void => {
-    if (type !== 'started') return;
-    const system = this.#system;
-    system?.followRestarts().catch((error: unknown) => {
-      if (this.#system === system)
-        this.#note(`${member} may reach servers outside the run since its restart: ${errorMessage(error)}`);
-    });
+    if (type === 'started' && this.#system !== undefined) void this.#blockAgain(this.#system, member);
   };
+
+  async #blockAgain(system: SystemConnections, member: string): Promise<void> {
+    let problem: string | undefined;
+    try {
+      await system.followRestarts();
+      if (system.unblockedMembers.includes(member)) problem = 'its firewall did not start, so it was killed';
+    } catch (error) {
+      problem = errorMessage(error);
+    }
+    if (problem === undefined || this.#system !== system) return;
+    system.killUnblocked();
+    this.blindSpots.push(`${member} may have reached servers outside the run after its restart: ${problem}`);
+  }
 
   recordBlocked(from: string, address: string): void {
     if (!this.#blocked.some((each) => each.from === from && each.address === address)) this.#blocked.push({ from, address });

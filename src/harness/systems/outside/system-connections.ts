@@ -64,6 +64,10 @@ export class SystemConnections {
     });
   }
 
+  killUnblocked(): void {
+    for (const monitor of this.#monitors.values()) if (!monitor.isBlocking) monitor.kill();
+  }
+
   /** Covers the containers that the engine has restarted. Rejects like `cover`. */
   followRestarts(): Promise<void> {
     return this.#enqueue(() => this.#monitorStarted());

@@ -150,7 +150,8 @@ export class WebSocketSession {
 
   /** The handshake has succeeded, so the break is a second, failed request of the same name. */
   #countBreak(closeCode: number): void {
-    const [user, host] = [this.#user, this.#host];
+    const user = this.#user;
+    const host = this.#host;
     if (user.isOver(host)) return;
     const message = `the connection broke, with the close code ${closeCode}; the server's log may say why`;
     const name = this.#request.name ?? nameWebSocket(this.#url);

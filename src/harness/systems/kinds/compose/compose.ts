@@ -133,7 +133,9 @@ async function launchBlocked(system: ValidComposeFile, context: LaunchContext): 
     await launched.system.stop();
     throw error;
   }
-  if (block !== undefined) launched.system.onEvent(block.onEvent);
+  if (block === undefined) return launched;
+  launched.system.onEvent(block.onEvent);
+  Object.assign(launched.system, { blindSpots: block.blindSpots });
   return launched;
 }
 
