@@ -217,6 +217,8 @@ export interface Times {
    * is still down. Default false: such a run is INVALID.
    */
   readonly optional?: boolean;
+  /** Names the fault's row in the report, and selects it in thresholds, as in `response_time{fault:slow-db}`. */
+  readonly name?: string;
 }
 
 /** A fault as plain data, with defaults and with durations in milliseconds. */
@@ -231,4 +233,5 @@ export interface ValidFault extends UntimedFault {
   readonly atMs: number;
   readonly durationMs: number;
   readonly optional?: boolean | undefined;
+  readonly name?: string | undefined;
 }

@@ -1,12 +1,20 @@
 import { z } from 'zod';
-import { duration, oneOf, options, positive, trueOrFalse } from '../options/options.ts';
+import { duration, matching, oneOf, options, positive, trueOrFalse } from '../options/options.ts';
 import type { FaultKind, UntimedFault, ValidFault } from './fault-kind.ts';
 import { faultKind, faultKinds } from './kinds/registry.ts';
 import type { Member } from '../systems/running-system.ts';
 import { selectorProblems } from './members/selector.ts';
 import { bothSides, memberSelector, sideProblems } from './network/traffic-options.ts';
 
-const TIMES = { at: duration({ zero: 'allowed' }), duration: duration({ zero: 'refused' }), optional: trueOrFalse().optional() };
+const TIMES = {
+  at: duration({ zero: 'allowed' }),
+  duration: duration({ zero: 'refused' }),
+  optional: trueOrFalse().optional(),
+  name: matching(
+    /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,39}(?<! )$/u,
+    "a name of up to 40 letters, digits, spaces and '._-'",
+  ).optional(),
+};
 const WEIGHT = { weight: positive().default(1) };
 
 export const fault = anyKind(TIMES).transform(
@@ -39,6 +47,10 @@ function victimOptions({ befalls, links = 'peers' }: FaultKind): z.ZodRawShape {
 export function faultProblems(fault: UntimedFault, path: string, everybody: readonly Member[]): string[] {
   const kind = faultKind(fault.kind);
   const ofVictims = victimProblems(kind, fault, path, everybody);
+  const { name } = fault;
+  // A threshold's tag `fault` selects by kind too.
+  if (typeof name === 'string' && name !== fault.kind && faultKinds.has(name))
+    return [`${path}.name cannot be '${name}', which is another kind of fault`];
   return [...ofVictims, ...(kind.problems?.(path, fault, everybody) ?? [])];
 }
 

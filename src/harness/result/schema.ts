@@ -16,7 +16,7 @@ import { memberFields, memberMetric } from './parts/members.ts';
 import { microbenchmark } from './parts/microbenchmarks.ts';
 import { observerCost } from './parts/observer-cost.ts';
 import { operationTimelines } from './parts/operation-timelines.ts';
-import { failure, headline, loadResult, networkResult, second, statistic } from './parts/operations.ts';
+import { failure, faultRow, headline, loadResult, networkResult, second, statistic } from './parts/operations.ts';
 import { ownMetric, streamResult } from './parts/own-metrics.ts';
 import { passFailure } from './parts/pass-failures.ts';
 import { reason } from './parts/reasons.ts';
@@ -124,6 +124,10 @@ const scenarioResult = z.strictObject({
     .describe(
       'Main figures of each phase. The warm-up has its own entry only without a baseline; absent in results of older versions',
     ),
+  faultRows: z
+    .array(faultRow)
+    .optional()
+    .describe('Main figures during each fault, if there were several. Of requests, where requestHeadline is present'),
   loads: z
     .array(loadResult)
     .optional()

@@ -13,7 +13,7 @@ import { observeCalls } from '../observe/calls/call-threshold.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { UNAVAILABLE_GAP_MS } from '../load/statistics/faults/availability.ts';
 import type { FaultFigures } from '../load/statistics/faults/fault-figures.ts';
-import { headlineOf } from '../load/statistics/figures/headline.ts';
+import { faultRowsOf, headlineOf } from '../load/statistics/figures/headline.ts';
 import { loadResults } from '../load/statistics/figures/load-results.ts';
 import type { LoadTimes } from '../load/statistics/load-times.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
@@ -24,6 +24,7 @@ import type { Recorder } from '../load/statistics/recorder.ts';
 import {
   allThresholds,
   evaluateThresholds,
+  type Findings,
   type Knee,
   type LiveThresholds,
 } from '../load/statistics/thresholds/threshold-verdicts.ts';
@@ -51,6 +52,7 @@ import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
 import { toOldOptions } from '../scenario/old-options.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
+import type { ThresholdTags } from '../scenario/thresholds.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
@@ -220,6 +222,7 @@ function countedOf(
   | 'totals'
   | 'headline'
   | 'requestHeadline'
+  | 'faultRows'
   | 'loads'
   | 'network'
   | 'requests'
@@ -238,10 +241,12 @@ function countedOf(
     recorder.samples.ownMetrics(runningTime, scenario.script),
     recorder.samples.streams(runningTime),
   ];
+  const faultRows = faultRowsOf(recorder, runningTime, scenario.script !== undefined && scenario.faults.length > 0);
   return {
     totals: recorder.totals(lengthOf({}, runningTime)),
     headline: headlineOf(recorder, times, phases),
     ...(scenario.script && scenario.faults.length > 0 && { requestHeadline: headlineOf(asRequests(recorder), times, phases) }),
+    ...(faultRows.length > 0 && { faultRows }),
     loads: loadResults(scenario, recorder, times, phases),
     ...(network.length > 0 && { network }),
     ...requestFiguresOf(recorder, Object.keys(scenario.loads), runningTime, scenario.script?.columns),
@@ -281,15 +286,19 @@ function judgeThresholds(
   loads: readonly LoadResult[],
 ) {
   const { recorder, times, saturation, checks, failure, subjects } = parts;
-  const findings = {
+  const selectPhases = ({ fault }: ThresholdTags): ScenarioResult['phases'] =>
+    fault === undefined ? phases : (recorder.byFault.find(fault)?.phases(parts.durationMs) ?? []);
+  const findings: Findings = {
+    phases,
     test: { durationMs: parts.durationMs, isAlone: scenario.script?.isAlone },
     faults: parts.figures,
     operationsLost: operationsLost(checks),
     drainTime: (expression: ThresholdExpression) => observeDrainTime(parts.ledger, expression),
     calls: observeCalls.bind(undefined, parts.calls?.counted),
     knee: saturation && kneeOf(saturation),
-    members: figuresOf(parts.memberSeries ?? [], phases),
-    resources: resourceFiguresOf(parts.resources ?? [], phases),
+    members: (tags, ...rest) => figuresOf(parts.memberSeries ?? [], selectPhases(tags))(tags, ...rest),
+    resources: (metric, tags, expression) =>
+      resourceFiguresOf(parts.resources ?? [], selectPhases(tags))(metric, tags, expression),
   };
   const own = evaluateThresholds(allThresholds(scenario), recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;

@@ -228,7 +228,7 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
       return [
         `${option} needs the option saturation: { p99: '250ms' }, which says up to which response time a rate counts as sustained`,
       ];
-    if (isFaultMetric(name) && kinds.length === 0)
+    if ((isFaultMetric(name) || tags.fault !== undefined) && kinds.length === 0)
       return [`${option} measures the effect of faults, but the scenario has none. Add a fault, or remove the threshold`];
     const [method = '', url] = tags.operation?.split(' ') ?? [];
     const [sender] = ofLoads.find(([, { workload }]) => url !== undefined && 'url' in workload && workload.url === url) ?? [];
@@ -240,7 +240,7 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
       ...(ofLoads.length === 0 || ofLoads.some(([, { workload }]) => isFlow(workload))
         ? []
         : unknownName(option, 'operation', tags.operation, operations)),
-      ...unknownName(option, 'fault', tags.fault, kinds),
+      ...unknownName(option, 'fault', tags.fault, [...kinds, ...faults.flatMap((fault) => fault.name ?? [])]),
     ];
   });
 }

@@ -6,6 +6,7 @@ export function phaseProblems({ thresholds, faults, nemesis, warmupMs }: Scenari
   const hasFaults = faults.length > 0 || nemesis !== undefined;
   return thresholds.flatMap(({ metric, selector: { tags } }) => {
     const { phase = 'baseline' } = tags;
+    if (tags.fault !== undefined) return [];
     if (phase === 'baseline' || (phase === 'warmup' ? warmupMs > 0 : hasFaults)) return [];
     const why =
       phase === 'warmup'

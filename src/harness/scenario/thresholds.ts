@@ -42,7 +42,7 @@ export interface ThresholdTags {
   readonly outcome?: (typeof TAG_VALUES.outcome)[number];
   /** Name of a load, as in `loads`. */
   readonly load?: string;
-  /** Kind of fault. */
+  /** Kind or name of a fault. Selects the time in which it lasts, or with `phase:recovery` the recovery from it. */
   readonly fault?: string;
   /** Error code, or a class of HTTP statuses such as `5xx`. */
   readonly code?: string;
@@ -59,28 +59,28 @@ export interface ThresholdTags {
 /** Aggregations and tags of the fault metrics. Each fault gives one value, and the aggregation runs over all faults. */
 const OF_FAULTS = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['fault'] } as const;
 
-const OF_REQUESTS = { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load'] } as const;
+const OF_REQUESTS = { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'fault', 'operation', 'load'] } as const;
 
-const OF_RESOURCES = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['member', 'phase'] } as const;
+const OF_RESOURCES = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['member', 'phase', 'fault'] } as const;
 /** Aggregations and tags of the metrics for resources that can leak. `rate` is the growth per second. */
-const OF_HOLDINGS = { aggregations: ['max', 'min', 'avg', 'med', 'rate'], tags: ['member', 'phase'] } as const;
+const OF_HOLDINGS = { aggregations: ['max', 'min', 'avg', 'med', 'rate'], tags: ['member', 'phase', 'fault'] } as const;
 
 /** Aggregations and tags of each metric. */
 export const METRICS = {
   /** Milliseconds from the due time to the response. Successes only, unless `outcome` is given. */
-  response_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
+  response_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'fault', 'operation', 'load', 'outcome'] },
   /** Milliseconds from sending to the response. Successes only, unless `outcome` is given. */
-  service_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
+  service_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'fault', 'operation', 'load', 'outcome'] },
   /** Operations that ended: their number, and their rate per second while their load ran. */
-  operations: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome'] },
+  operations: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load', 'outcome'] },
   /** Operations that failed: their number, and their share of those that ended (0 to 1). */
-  operations_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
+  operations_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load'] },
   /** Like `service_time`, but each `http` or `grpc` request of a flow counts separately. */
   request_time: OF_REQUESTS,
   /** Like `operations`, but each request of a flow counts separately. */
-  requests: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome'] },
+  requests: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load', 'outcome'] },
   /** Like `operations_failed`, but each request of a flow counts separately, even if the flow caught the error. */
-  requests_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
+  requests_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load'] },
   /** Milliseconds from sending a request to the first byte of its response. Successes only. */
   first_byte: OF_REQUESTS,
   /** Milliseconds from a request to the first event of its streamed response. */
@@ -90,21 +90,21 @@ export const METRICS = {
   /** Events per second within one streamed response, from its first event to its last. */
   event_rate: OF_REQUESTS,
   /** Events of all streamed responses: their number, and their rate per second. */
-  events: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
+  events: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load'] },
   /** Named checks of flows: the share that passed (0 to 1), and how many were made. */
-  checks: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'load'] },
+  checks: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'fault', 'load'] },
   /** A counter of a flow, by `name`: its sum, and its sum per second. */
-  counter: { aggregations: ['count', 'rate'], tags: ['name', 'phase', 'load'] },
+  counter: { aggregations: ['count', 'rate'], tags: ['name', 'phase', 'fault', 'load'] },
   /** A rate of a flow, by `name`: the share of true values (0 to 1), and the number of values. */
-  rate: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'load'] },
+  rate: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'fault', 'load'] },
   /** A trend of a flow, by `name`, in the unit of its values. */
-  trend: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['name', 'phase', 'load'] },
+  trend: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['name', 'phase', 'fault', 'load'] },
   /** Arrivals without a free virtual user: their number, and their rate per second. */
   dropped_iterations: { aggregations: ['count', 'rate'], tags: ['phase', 'load'] },
   /** The highest sustained rate per second. Requires `saturation`. It has no aggregation: `>=500`. */
   knee: { aggregations: ['value'], tags: [] },
   /** Operations that ended in an error: their number, and their share of all that ended. */
-  errors: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome', 'code'] },
+  errors: { aggregations: ['count', 'rate'], tags: ['phase', 'fault', 'operation', 'load', 'outcome', 'code'] },
   /** Milliseconds from a fault's start to the first new leader, for faults that remove a leader. */
   election: OF_FAULTS,
   /** Milliseconds from a fault's start to the first write that was sent and succeeded after it. */
@@ -119,7 +119,7 @@ export const METRICS = {
    * Metrics that members report, by `name` and labels. `max`, `min`, `avg` and `med` cover all samples. `count` and `rate` are
    * the growth of a counter, in total and per second.
    */
-  metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase'] },
+  metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase', 'fault'] },
   /**
    * Queries and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. A
    * count that is only known as a range is judged only if the whole range is on one side of the limit. See
@@ -199,7 +199,11 @@ export function parseMetric(text: string): MetricSelector {
     throw new ThresholdError(
       `'${text}' can never match: the tag 'outcome' of an error is always 'fail' or 'info'. Use one of these, or remove the tag`,
     );
-  return { name, tags };
+  if (tags.fault === undefined || isFaultMetric(name)) return { name, tags };
+  const { phase = 'fault' } = tags;
+  if (phase !== 'fault' && phase !== 'recovery')
+    throw new ThresholdError(`'${text}' can never match: a fault has only the phases 'fault' and 'recovery'`);
+  return { name, tags: { ...tags, phase } };
 }
 
 const K6_TAGS: ReadonlyMap<string, Tag> = new Map([

@@ -118,7 +118,9 @@ function checkDefaults({ subjects }: DefaultsInput, limits: readonly Limit[]): D
 function unjudged(subjects: readonly Subject[], limits: readonly Limit[]): Unjudged {
   return {
     periods: subjects.flatMap((subject) => leftToDefaults(subject.periods, limitsOn(subject, limits))),
-    isRest: subjects.some((subject) => limitsOn(subject, limits).some((limit) => isPartial(limit) || isNamed(limit))),
+    isRest: subjects.some((subject) =>
+      limitsOn(subject, limits).some((limit) => isPartial(limit) || isNamed(limit) || limit.periods !== undefined),
+    ),
   };
 }
 

@@ -13,6 +13,8 @@ import { holds } from '../options/threshold-expression.ts';
 export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'> & {
   /** Whether it is a k6 script's, and so counts only what k6 calls a failure. */
   readonly isOfScript?: true;
+  /** Present if it selects a fault: the starts of the periods of that fault and of its recovery. */
+  readonly periods?: readonly number[] | undefined;
 };
 
 /** Share of failures that an operation, request or check may have if no threshold selects it. */
@@ -23,21 +25,21 @@ export const DEFAULT_SHARE = 0.01;
  * too.
  */
 export function findLimits(
-  thresholds: readonly Pick<ThresholdResult, 'metric' | 'threshold' | 'isDefault' | 'covers' | 'script'>[],
+  thresholds: readonly Pick<ThresholdResult, 'metric' | 'threshold' | 'isDefault' | 'covers' | 'periods' | 'script'>[],
 ): Limit[] {
-  return thresholds.flatMap(({ metric, threshold, isDefault, covers, script }) => {
+  return thresholds.flatMap(({ metric, threshold, isDefault, covers, periods, script }) => {
     if (isDefault === true) return [];
     if (script !== undefined) return limitsOfScript(metric, threshold);
     const selector = parseMetric(metric);
     const expression = parseExpression(threshold, selector.name);
     const isLimit = selector.name === 'checks' ? expression.aggregation.kind === 'rate' : countsFailures(selector.name);
     if (!isLimit) return [];
-    if (covers === undefined) return [{ threshold, selector, expression }];
+    if (covers === undefined) return [{ threshold, selector, expression, periods }];
     // A threshold with tags of the user's counts as one for each subject that had these tags. On operations, tags select loads.
     const isOfLoads = selector.tags.operation === undefined && selector.name !== 'checks' && selector.name !== 'requests_failed';
     return covers.map(({ load, name }) => {
       const tags = { ...selector.tags, load, ...(!isOfLoads && { [selector.name === 'checks' ? 'name' : 'operation']: name }) };
-      return { threshold, selector: { name: selector.name, tags }, expression };
+      return { threshold, selector: { name: selector.name, tags }, expression, periods };
     });
   });
 }
@@ -77,12 +79,16 @@ function covers({ selector: { tags } }: Limit, phase: Phase): boolean {
   return (tags.phase ?? phase) === phase;
 }
 
+function reaches({ periods }: Limit, { startMs }: Period): boolean {
+  return periods?.includes(startMs) ?? true;
+}
+
 /**
  * Returns the periods without the failures that these limits already judge. A period that a limit judges entirely is left out.
  */
 export function withoutJudged(periods: readonly Period[], limits: readonly Limit[]): Period[] {
   return periods.flatMap((period) => {
-    const inPhase = limits.filter((limit) => covers(limit, period.phase));
+    const inPhase = limits.filter((limit) => covers(limit, period.phase) && reaches(limit, period));
     if (!inPhase.every(isPartial)) return [];
     const isJudged = ({ code, outcome }: Period['failures'][number]): boolean =>
       inPhase.some(
@@ -96,12 +102,13 @@ export function withoutJudged(periods: readonly Period[], limits: readonly Limit
 /**
  * Returns the periods and failures that the default thresholds must judge. A scenario with failure thresholds for chosen phases
  * has said when the subject (an operation, request or check) must work. The defaults then skip the fault and recovery phases. A
- * threshold on the warm-up alone does not have that effect.
+ * threshold on the warm-up alone does not have that effect, and one on a fault has it only for that fault.
  * @param limits the thresholds that select the subject
  */
 export function leftToDefaults(periods: readonly Period[], limits: readonly Limit[]): Period[] {
-  const choosesPhases = limits.some((limit) => !isPartial(limit) && limit.selector.tags.phase !== 'warmup');
-  return withoutJudged(periods, limits).filter((period) => !(choosesPhases && isDisturbed(period)));
+  const choosing = limits.filter((limit) => !isPartial(limit) && limit.selector.tags.phase !== 'warmup');
+  const isSkipped = (period: Period): boolean => isDisturbed(period) && choosing.some((limit) => reaches(limit, period));
+  return withoutJudged(periods, limits).filter((period) => !isSkipped(period));
 }
 
 /**

@@ -48,6 +48,7 @@ export interface ScheduledFault {
   readonly kind: string;
   /** The target as the scenario names it. */
   readonly target: string;
+  readonly name?: string;
 }
 
 /** Describes which leader elections a fault may have caused. */
@@ -59,7 +60,7 @@ export interface ThreatToLeaders {
 }
 
 /** A fault without the figures that come from the load's measurements. */
-export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
+export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'name' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
   /** What a member may do after this fault without failing the run. See `FaultDefinition.excuses`. */
   readonly excuses?: readonly MemberFailure['what'][];
   /** Set if the fault restarts its members when it ends. */
@@ -158,7 +159,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   const { clock, originMs, signal } = options;
   const startMs = clock.now() - originMs;
   // Report the start before the fault is in effect, so that even its earliest effects on the load are attributed to it.
-  const scheduled = { kind: fault.kind, target: subjectOf(fault) };
+  const scheduled = { kind: fault.kind, target: subjectOf(fault), ...(fault.name !== undefined && { name: fault.name }) };
   options.onStart(startMs, scheduled);
   let active: ActiveFault | undefined;
   let problem: string | undefined;

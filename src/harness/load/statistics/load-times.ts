@@ -6,8 +6,14 @@ import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { isCounted } from '../../scenario/warm-up-length.ts';
 
-/** Returns the milliseconds of a phase in which any of the loads ran. Without `loads`, every load counts. */
-export type RunningTime = (selected: { readonly phase: Phase; readonly loads?: readonly string[] | undefined }) => number;
+/** Returns the milliseconds of a phase in which any of the loads ran. */
+export type RunningTime = (selected: {
+  readonly phase: Phase;
+  /** Default: all loads. */
+  readonly loads?: readonly string[] | undefined;
+  /** Phases that replace the run's, such as those of one fault. They count only up to the run's end. */
+  readonly among?: readonly PhaseInterval[] | undefined;
+}) => number;
 
 interface Interval {
   readonly startMs: number;
@@ -100,9 +106,10 @@ export class LoadTimes {
 
   /** Returns the running time of the loads within the phases so far. */
   during(phases: readonly PhaseInterval[]): RunningTime {
-    return ({ phase, loads = [...this.#spans.keys()] }) =>
+    const untilMs = phases.at(-1)?.endMs ?? 0;
+    return ({ phase, loads = [...this.#spans.keys()], among = phases }) =>
       overlapMs(
-        phases.filter((each) => each.phase === phase),
+        among.filter((each) => each.phase === phase).map(({ startMs, endMs }) => ({ startMs, endMs: Math.min(endMs, untilMs) })),
         loads.flatMap((load) => this.#spans.get(load) ?? []),
       );
   }

@@ -11,6 +11,7 @@ import { ArrivalCounts } from './arrivals/arrival-counts.ts';
 import { Availability } from './faults/availability.ts';
 import { countedAs, type Dropped, type Ended, type Measured } from './ended.ts';
 import { FailureCounts } from './failures/failure-counts.ts';
+import { FaultRecorders } from './faults/fault-recorders.ts';
 import { FaultSpans } from './faults/fault-spans.ts';
 import { endedStep, FlowRecorder } from './requests/flow-recorder.ts';
 import { phaseOfOperation } from '../../scenario/phases.ts';
@@ -96,6 +97,8 @@ export class Recorder {
   readonly tagged: TaggedRecorder | undefined;
   /** The times of faults. The caller must tell this object when faults begin and end. */
   readonly faults: FaultSpans;
+  /** The measurements of single faults. The caller must tell this object too when faults begin and end. */
+  readonly byFault: FaultRecorders;
   #hasWrites = false;
   #failedScriptRequests = 0;
   readonly #listeners: readonly Listener[];
@@ -142,6 +145,7 @@ export class Recorder {
     this.tagged = filters?.size ? new TaggedRecorder(filters, phaseAt, judged, this.#createTally) : undefined;
     this.recovery = new P99Recovery(phaseAt);
     this.faults = new FaultSpans(recoveryMs);
+    this.byFault = new FaultRecorders({ recoveryMs, judged, times, filters });
   }
 
   scheduled(atMs: number): void {
@@ -157,6 +161,7 @@ export class Recorder {
     this.#sampleForScript('dropped_iterations', 1, atMs, load);
     this.#timeline.dropped(atMs);
     this.arrivals.dropped(load, atMs);
+    for (const recording of this.byFault.active) recording.dropped(load, atMs);
     this.availability.settled(atMs);
     for (const listener of this.#listeners) listener.dropped?.(load, atMs);
     const phase = this.#phaseAt(atMs);
@@ -180,6 +185,7 @@ export class Recorder {
     const operation = this.#flow.ended(step);
     const named = operation === step.operation ? step : { ...step, operation, route: undefined, ownOperation: step.operation };
     this.tagged?.stepEnded(named);
+    for (const recording of this.byFault.active) recording.stepEnded(named);
     this.operations.stepEnded(named);
     for (const call of this.#on.stepEnded) call(named);
     if (step.exchange === undefined) return;
@@ -204,6 +210,7 @@ export class Recorder {
     const { name, phase } = this.samples.add(given, this.#phaseAt(given.atMs));
     const sample = name === given.name ? given : { ...given, name };
     this.tagged?.sampled(sample, phase);
+    for (const recording of this.byFault.active) recording.sampled(sample);
     for (const listener of this.#listeners) listener.sampled?.(sample);
   }
 
@@ -263,6 +270,7 @@ export class Recorder {
     this.#outcomes[outcome]++;
     this.#timeline.ended(atMs, outcome, responseUs);
     this.operations.ended(event);
+    if (phase === 'fault' || phase === 'recovery') for (const recording of this.byFault.active) recording.ended(event);
     if (outcome !== 'ok') this.#failures.add(event, phase);
     else if (code !== undefined) this.#conditionNotMet++;
     if (this.#scriptLoads.includes(load)) this.availability.ignore();

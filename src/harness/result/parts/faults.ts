@@ -6,6 +6,7 @@ import { count, ms } from '../fields.ts';
 export const faultWindow = z.strictObject({
   kind: z.string(),
   target: z.string().describe('What the scenario asked for, such as leader'),
+  name: z.string().optional().describe('The name that the scenario has given the fault'),
   nodes: z.array(z.string()),
   startMs: ms.describe('Milliseconds from the start of the scenario'),
   endMs: ms,

@@ -74,6 +74,12 @@ export const thresholdResult = z.strictObject({
     .describe(
       "Only for a threshold on failures with tags of the user's or a route's former name: the subjects for which it replaces the defaults",
     ),
+  periods: z
+    .array(ms)
+    .optional()
+    .describe(
+      'Only for a threshold on failures with the tag fault: the starts of the entries of `phases` that the fault or its recovery overlaps',
+    ),
   unsampled: z.literal(true).optional().describe('It selects no sample, so its value counts as 0. It gets no tick'),
   undecided: z.literal(true).optional().describe('The evidence does not say whether it holds; it has not passed'),
   passed: z.boolean(),

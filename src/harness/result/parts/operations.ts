@@ -85,6 +85,16 @@ export const headline = z.strictObject({
 });
 export type Headline = z.infer<typeof headline>;
 
+export const faultRow = z.strictObject({
+  kind: z.string(),
+  target: z.string(),
+  name: z.string().optional(),
+  startMs: ms,
+  faults: count.describe('In a run with many faults, those of one name or kind share a row. The fields above are of the first'),
+  ...headline.omit({ load: true }).shape,
+});
+export type FaultRow = z.infer<typeof faultRow>;
+
 export const loadResult = z.strictObject({
   load: z.string(),
   ended: count,

@@ -41,6 +41,7 @@ import { faultsOf } from '../../scenario/nemesis.ts';
 import { phaseOfOperation, PhaseTracker } from '../../scenario/phases.ts';
 import { rateStepsOf } from '../../scenario/rate-steps.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';
+import { isFaultMetric } from '../../scenario/thresholds.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 import { factsOf } from '../../systems/registry.ts';
@@ -135,6 +136,10 @@ class Measurement {
       scenario.script,
       options.routeTable,
     );
+    const selectors = scenario.thresholds.flatMap(({ selector: { name, tags } }) =>
+      isFaultMetric(name) ? [] : (tags.fault ?? []),
+    );
+    this.#recorder.byFault.plan(selectors, this.#planned.length);
     this.#recorder.sampledInHook(parts.generators.hooks.samples.splice(0), 0);
     this.#live = new LiveThresholds(allThresholds(scenario), this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal, this.#done.signal]);
@@ -326,6 +331,7 @@ class Measurement {
   #beginFault(atMs: number, fault: ScheduledFault): void {
     this.#tracker.faultStarted(atMs);
     this.#recorder.faults.began(fault, atMs);
+    this.#recorder.byFault.began(fault, atMs);
     this.#metrics.faultBegan(fault);
     for (const watch of this.#watches) watch.faultBegan?.();
     this.#lasting.set(fault, `${fault.kind} ${fault.target === 'isolate-leader' ? 'of the leader' : fault.target}`);
@@ -334,6 +340,7 @@ class Measurement {
   #endFault(atMs: number, fault: ScheduledFault): void {
     this.#tracker.faultEnded(atMs);
     this.#recorder.faults.ended(fault, atMs);
+    this.#recorder.byFault.ended(fault, atMs);
     this.#metrics.faultEnded(fault);
     this.#lasting.delete(fault);
   }

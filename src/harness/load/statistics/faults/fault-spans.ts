@@ -6,6 +6,13 @@ import type { ThreatToLeaders } from '../../../faults/scheduling/schedule.ts';
 export interface FaultName {
   readonly kind: string;
   readonly target: string;
+  /** The name that the scenario has given the fault. */
+  readonly name?: string | undefined;
+}
+
+/** Whether a value of the thresholds' tag `fault` selects this fault. */
+export function isFaultCalled({ kind, name }: FaultName, selector: string): boolean {
+  return selector === kind || selector === name;
 }
 
 /** The times and counts of one fault. All instants are milliseconds from the start of the scenario. */
@@ -41,8 +48,7 @@ export class FaultSpans {
   }
 
   began(fault: FaultName, atMs: number): void {
-    const { kind, target } = fault;
-    const span = { kind, target, startMs: atMs, carriedOutMs: undefined, endMs: undefined, operations: 0, errors: 0 };
+    const span = { ...fault, startMs: atMs, carriedOutMs: undefined, endMs: undefined, operations: 0, errors: 0 };
     this.#spans.set(fault, span);
     this.#open = this.#open.filter((open) => atMs < this.windowEndOf(open, Number.POSITIVE_INFINITY) + LONGEST_OPERATION_MS);
     this.#open.push(span);

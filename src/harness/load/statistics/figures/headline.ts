@@ -1,12 +1,16 @@
 // Summarises each phase of a scenario in a few numbers.
 
+import { known } from '../../../../runtime/assert.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { percentilesMs } from '../../../result/parts/latency.ts';
+import type { FaultRow } from '../../../result/parts/operations.ts';
 import type { Headline, Phase } from '../../../result/schema.ts';
 import type { PhaseInterval } from '../../../scenario/phases.ts';
 import type { Dropped, Measured } from '../ended.ts';
-import type { LoadTimes } from '../load-times.ts';
+import type { LoadTimes, RunningTime } from '../load-times.ts';
+import type { Recorder } from '../recorder.ts';
+import { asRequests } from './flow-figures.ts';
 import { type Measurements, operationsRate } from './operation-figures.ts';
 
 /**
@@ -38,6 +42,31 @@ export function headlineOf(
       return entryOf(name, within(ended, phase), untimed, within(dropped, phase), okPerSecond);
     }),
   );
+}
+
+/** Returns a row for the time of each fault. Empty unless there are several, because the phase `fault` then says the same. */
+export function faultRowsOf(
+  recorder: Measurements & Pick<Recorder, 'byFault'>,
+  runningTime: RunningTime,
+  countsRequests: boolean,
+): FaultRow[] {
+  const { rows } = recorder.byFault;
+  if (rows.length < 2) return [];
+  return rows.map((row) => {
+    const own = countsRequests ? asRequests(row.select(recorder)) : row.select(recorder);
+    const isDuring = ({ phase }: Pick<Dropped, 'phase'>): boolean => phase === 'fault';
+    const among = row.phases();
+    const okPerSecond = operationsRate(own, { phase: 'fault', outcome: 'ok' }, (each) => runningTime({ ...each, among })) ?? 0;
+    const { kind, target, name } = known(row.faults[0], 'a row is made for a fault');
+    const entry = entryOf(
+      { phase: 'fault' },
+      own.measured().filter(isDuring),
+      [],
+      own.droppedByPhase().filter(isDuring),
+      okPerSecond,
+    );
+    return { kind, target, ...(name !== undefined && { name }), startMs: row.startMs, faults: row.faults.length, ...entry };
+  });
 }
 
 function entryOf(

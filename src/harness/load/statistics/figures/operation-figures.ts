@@ -9,6 +9,7 @@ import { codesMeantBy, mentions } from '../../../scenario/code-tag.ts';
 import type { Threshold, ThresholdTags } from '../../../scenario/thresholds.ts';
 import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { Dropped, Measured } from '../ended.ts';
+import type { FaultRecorders } from '../faults/fault-recorders.ts';
 import type { RunningTime } from '../load-times.ts';
 import type { Judged } from '../name-limit.ts';
 import { lengthOf, measuredPart, perSecond, rateIn, type Stretch } from '../rates.ts';
@@ -30,7 +31,8 @@ export interface Measurements {
   readonly routes?: Pick<RouteTable, 'list'>;
   readonly samples?: Pick<SampleRecorder, 'cells'>;
   readonly tagged?: { readonly seen: SeenTags; select(all: Measurements, filter: TagFilter): Measurements } | undefined;
-  /** All measurements, if these are only the part that tags of the user's select. */
+  readonly byFault?: Pick<FaultRecorders, 'find'>;
+  /** All measurements, if these are only the part that a fault or tags of the user's select. */
   readonly whole?: Measurements;
 }
 

@@ -43,9 +43,15 @@ export class FlowRecorder {
    * it was counted.
    */
   ended(step: Ended): string {
+    const operation = this.nameOf(step.load, step.operation, step.exchange !== undefined);
+    this.record(step, operation);
+    return operation;
+  }
+
+  /** Records under a name that has been limited already. */
+  record(step: Ended, operation: string): void {
     const { load, outcome, scheduledMs, sentMs, atMs, exchange } = step;
     const isRequest = exchange !== undefined;
-    const operation = this.nameOf(load, step.operation, isRequest);
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
     if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
     let cell = this.#byName
@@ -68,11 +74,11 @@ export class FlowRecorder {
       this.#byName.set(operation, [...(this.#byName.get(operation) ?? []), cell]);
     }
     cell.count++;
+    cell.isRequest ||= isRequest;
     cell.ends.add(atMs);
     cell.responseTime.record((atMs - scheduledMs) * 1_000);
     cell.serviceTime.record((atMs - sentMs) * 1_000);
     if (exchange?.firstByteMs !== undefined) (cell.firstByte ??= new LatencyHistogram()).record(exchange.firstByteMs * 1_000);
-    return operation;
   }
 
   /**

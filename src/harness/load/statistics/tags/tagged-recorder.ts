@@ -46,7 +46,7 @@ export class TaggedRecorder {
       steps: () => record?.flow.measured() ?? [],
       stepFailures: () => record?.flow.failures() ?? [],
       samples: { cells: () => record?.samples.cells() ?? [] },
-      whole: all,
+      whole: all.whole ?? all,
     };
   }
 }

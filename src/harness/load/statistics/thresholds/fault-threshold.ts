@@ -13,6 +13,7 @@ interface FaultReading {
   readonly missing?: string;
 }
 
+export const NO_SUCH_FAULT = 'no such fault took place. Add the fault to the scenario, or remove this threshold';
 const LONGER_LOAD = 'Let the load go on for longer after the fault';
 
 /** Aggregates a figure over the faults. If one is not known, there is a value only if its lower bound breaks the threshold. */
@@ -24,10 +25,7 @@ export function observeFaults(
   const readings = faults.flatMap((fault) => readFigure(metric, fault) ?? []);
   if (readings.length === 0)
     return {
-      note:
-        faults.length === 0
-          ? 'no such fault took place. Add the fault to the scenario, or remove this threshold'
-          : "no fault caused an election. Use a longer fault with target: 'leader'",
+      note: faults.length === 0 ? NO_SUCH_FAULT : "no fault caused an election. Use a longer fault with target: 'leader'",
     };
   const observed = combine(readings, expression.aggregation);
   const note = readings.find(({ missing }) => missing !== undefined)?.missing;

@@ -1,16 +1,19 @@
-// Applies the tags of the user's that a threshold selects.
+// Applies the fault and the tags of the user's that a threshold selects.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { countsFailures } from '../../../result/metric-names.ts';
+import { isDisturbed } from '../../../result/parts/subjects.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
+import type { PhaseInterval } from '../../../scenario/phases.ts';
 import type { MetricSelector, Threshold } from '../../../scenario/thresholds.ts';
 import { asRequests, samplesFor } from '../figures/flow-figures.ts';
 import { cellsFor, type Measurements, ofAnyPhase } from '../figures/operation-figures.ts';
 import { listRenamedRoutes, withFormerNames } from './former-names.ts';
 
-/** Returns the measurements that have the selector's tags of the user's, with routes under the name that it uses. */
-export function selectTagged(measurements: Measurements, { tags }: MetricSelector): Measurements {
-  const { userTags } = tags;
+/** Returns the measurements of the selector's fault that have its tags of the user's, with routes under the name that it uses. */
+export function selectTagged(all: Measurements, { tags }: MetricSelector): Measurements {
+  const { userTags, fault } = tags;
+  const measurements = fault === undefined ? all : (all.byFault?.find(fault)?.select(all) ?? NOTHING);
   const tagged = userTags === undefined ? measurements : (measurements.tagged?.select(measurements, userTags) ?? NOTHING);
   return withFormerNames(tagged, listRenamedRoutes(measurements, tags));
 }
@@ -87,4 +90,20 @@ export function coveredBy(
   );
   const routes = renamed.filter((route) => covered.some(({ load }) => load === route.load));
   return { covers: [...covered, ...routes.map(({ load, name }) => ({ load, name }))] };
+}
+
+/** Returns the periods in which a threshold on the failures of one fault replaces the defaults. They still judge other faults. */
+export function listFaultPeriods(
+  { selector }: Threshold,
+  measurements: Measurements,
+  phases: readonly PhaseInterval[] = [],
+): Pick<ThresholdResult, 'periods'> {
+  const { fault } = selector.tags;
+  if (fault === undefined || !countsFailures(selector.name)) return {};
+  const own = measurements.byFault?.find(fault)?.phases() ?? [];
+  // Another fault may begin during this one's recovery, so only periods of the same phase count.
+  const isAffected = (period: PhaseInterval): boolean =>
+    isDisturbed(period) &&
+    own.some((each) => each.phase === period.phase && each.startMs < period.endMs && period.startMs < each.endMs);
+  return { periods: phases.filter(isAffected).map(({ startMs }) => startMs) };
 }

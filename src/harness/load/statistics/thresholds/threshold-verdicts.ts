@@ -6,9 +6,11 @@ import type { ScriptThreshold } from '../../../k6/valid-script.ts';
 import { type FaultMetric, isFaultMetric, type Threshold, type ThresholdTags } from '../../../scenario/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../../options/threshold-expression.ts';
 import { isResourceMetric, type ResourceMetric } from '../../../scenario/resource-metrics.ts';
+import type { PhaseInterval } from '../../../scenario/phases.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { aggregate } from '../distributions/aggregate.ts';
 import type { FaultFigures } from '../faults/fault-figures.ts';
+import { isFaultCalled } from '../faults/fault-spans.ts';
 import {
   asRequests,
   missingSample,
@@ -21,7 +23,7 @@ import {
 import { lengthOf } from '../rates.ts';
 import { afterWarmup, valuesOf } from '../requests/sample-recorder.ts';
 import { applyScriptPolicy, explainNamesakes, observeSeries, type ScriptTest } from './script-policy.ts';
-import { coveredBy, missingTags, OF_REQUESTS, selectTagged } from './tagged-thresholds.ts';
+import { coveredBy, listFaultPeriods, missingTags, OF_REQUESTS, selectTagged } from './tagged-thresholds.ts';
 import type { RunningTime } from '../load-times.ts';
 import {
   droppedFigure,
@@ -37,7 +39,7 @@ import {
   timesOf,
   untimedOperations,
 } from '../figures/operation-figures.ts';
-import { observeFaults } from './fault-threshold.ts';
+import { NO_SUCH_FAULT, observeFaults } from './fault-threshold.ts';
 
 export type { Observation };
 
@@ -51,6 +53,8 @@ export interface Findings {
   /** The test of a k6 script. Only its thresholds need it. */
   readonly test?: ScriptTest | undefined;
   readonly faults: readonly FaultFigures[];
+  /** The phases of the run. Undefined before the end. */
+  readonly phases?: readonly PhaseInterval[] | undefined;
   /** Number of lost operations. Undefined before the checkers have run, and if they could not tell. */
   readonly operationsLost?: number | undefined;
   /** Metrics of members; undefined if there are none, and before the end. */
@@ -130,6 +134,7 @@ export function evaluateThresholds(
       ...(isUnmeasured && { undecided: true }),
       ...(whole?.observed !== undefined && !holds(whole.observed, threshold.expression) && { withWarmUp: whole.observed }),
       ...coveredBy(threshold, ofScenario, measurements),
+      ...listFaultPeriods(threshold, measurements, findings.phases),
     };
   });
   return explainNamesakes(results);
@@ -216,6 +221,8 @@ function observe(threshold: AnyThreshold, evidence: Evidence): Observation | und
   if ('series' in threshold)
     return observeSeries(threshold.series, threshold.expression.aggregation, evidence.measurements, evidence.findings.test);
   const { name, tags } = threshold.selector;
+  const ofFault = tags.fault === undefined ? undefined : evidence.measurements.byFault?.find(tags.fault);
+  if (ofFault?.faults.length === 0) return { note: NO_SUCH_FAULT };
   const note = missingTags(evidence.measurements, threshold.selector);
   if (note !== undefined) {
     // As without tags, a counter that was never increased is 0.
@@ -228,7 +235,9 @@ function observe(threshold: AnyThreshold, evidence: Evidence): Observation | und
   const missing =
     samplesFor(measurements, () => OF_STREAMS.has(name), tags).length > 0 ? undefined : missingOperation(seen, tags);
   const maxLagMs = (evidence.measurements.lag?.max ?? 0) / 1_000;
-  const figure = missing ?? figureOf(threshold, { ...evidence, measurements: seen, maxLagMs });
+  const among = ofFault?.phases();
+  const runningTime: RunningTime = (selected) => evidence.runningTime({ ...selected, among });
+  const figure = missing ?? figureOf(threshold, { ...evidence, measurements: seen, runningTime, maxLagMs });
   const observation = typeof figure === 'number' ? { observed: figure } : figure;
   const isOfRequests = OF_REQUESTS.has(name) && observation?.observed !== undefined;
   return withNote(observation, isOfRequests ? uncountedRequests(measurements, seen, tags) : undefined);
@@ -354,7 +363,7 @@ function largestSoFar(metric: FaultMetric, tags: ThresholdTags, faults: readonly
 }
 
 function concerns({ span }: FaultFigures, { fault }: ThresholdTags): boolean {
-  return fault === undefined || span.kind === fault;
+  return fault === undefined || isFaultCalled(span, fault);
 }
 
 function withUntimed(observation: Observation | undefined, untimed: number): Observation | undefined {

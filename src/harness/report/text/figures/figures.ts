@@ -5,7 +5,7 @@ import { metricNameOf } from '../../../result/metric-names.ts';
 import type { ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from './figure-row.ts';
 import { figureRows } from './figure-rows.ts';
-import { headlineRows, headlineTitle, shownPhases } from './headline.ts';
+import { headlineTitle, listNamedEntries } from './headline.ts';
 import { countOf } from './latency-table.ts';
 import { fromHeadline } from './older-rows.ts';
 import { asRequests } from './request-view.ts';
@@ -35,10 +35,9 @@ function routeFigures(scenario: ScenarioResult): Figures {
 
 /** Returns the tables of the short report. With faults, a table of phases takes the place of a table that has no flows. */
 export function shortFigures(scenario: ScenarioResult): Figures[] {
-  const phases = shownPhases(scenario);
+  const phases = listNamedEntries(scenario);
   if (scenario.faults.length === 0 || phases.length === 0) return [routeFigures(scenario)];
-  const names = headlineRows(scenario).map(({ name }) => name);
-  const rows = phases.map((each, at) => fromHeadline(each, 'total', names[at] ?? ''));
+  const rows = phases.map(({ name, entry }) => fromHeadline(entry, 'total', name));
   const ofPhases = { table: tableOf(headlineTitle(scenario), 'ok/s', rows), totals: rows.length };
   return scenario.steps === undefined && scenario.survey === undefined
     ? [ofPhases]

@@ -3,6 +3,8 @@
 import { restsOnFewSamples, isMerelyMaximum } from '../../../result/parts/latency.ts';
 import { numberColumn, textColumn, type Row, type Table } from '../layout/block.ts';
 import { operationNoun } from './figure-row.ts';
+import type { FaultRow } from '../../../result/parts/operations.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
 import type { Headline, Phase, ScenarioResult } from '../../../result/schema.ts';
 import { formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 
@@ -16,26 +18,46 @@ export interface HeadlineRow {
   readonly hasFailures: boolean;
 }
 
+interface NamedEntry {
+  readonly name: string;
+  readonly entry: Headline;
+}
+
+type Headlined = Pick<ScenarioResult, 'headline' | 'requestHeadline' | 'faults' | 'faultRows'>;
+
 /** Returns a row per phase, for all loads together. Empty for results of older versions. */
-export function headlineRows(scenario: Pick<ScenarioResult, 'headline' | 'requestHeadline' | 'faults'>): HeadlineRow[] {
-  const { faults } = scenario;
-  return shownPhases(scenario).map((entry) => ({
-    name: faults.length === 0 ? 'under load' : rowName(entry.phase, faults.length),
+export function headlineRows(scenario: Headlined): HeadlineRow[] {
+  return listNamedEntries(scenario).map(({ name, entry }) => ({
+    name,
     phase: entry.phase,
     values: [
       formatRate(entry.okPerSecond),
       entry.ended === 0 ? '–' : formatShare(entry.failed / entry.ended),
-      ...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(entry, name)),
+      ...(['p50', 'p95', 'p99'] as const).map((percentile) => percentileText(entry, percentile)),
     ],
     hasFailures: entry.failed > 0,
   }));
 }
 
-export function shownPhases({
-  headline = [],
-  requestHeadline,
-}: Pick<ScenarioResult, 'headline' | 'requestHeadline'>): Headline[] {
-  return (requestHeadline ?? headline).filter(({ load }) => load === undefined);
+/** Returns the figures of each phase. If there were several faults, their own figures take the place of the phase `fault`. */
+export function listNamedEntries(scenario: Headlined): NamedEntry[] {
+  const { headline = [], requestHeadline, faults, faultRows } = scenario;
+  const phases = (requestHeadline ?? headline).filter(({ load }) => load === undefined);
+  return phases.flatMap((entry): NamedEntry | NamedEntry[] => {
+    if (entry.phase === 'fault' && faultRows !== undefined)
+      return faultRows.map((row) => ({ name: `during ${nameFaultRow(row, faultRows)}`, entry: row }));
+    return { name: faults.length === 0 ? 'under load' : rowName(entry.phase, faults.length), entry };
+  });
+}
+
+/** Returns the shortest name that tells the row from the others. */
+function nameFaultRow(row: FaultRow, all: readonly FaultRow[]): string {
+  const name = row.name ?? row.kind;
+  if (row.faults > 1) return `${name} (${row.faults} times)`;
+  const namesakes = all.filter((other) => other !== row && (other.name ?? other.kind) === name);
+  if (namesakes.length === 0) return name;
+  if (namesakes.every(({ target }) => target !== row.target)) return `${name} of ${row.target}`;
+  return `${name} at ${formatDuration(row.startMs)}`;
 }
 
 function rowName(phase: Phase, faults: number): string {

@@ -43,10 +43,11 @@ function describeSkipped({ kind, target, atMs, reason }: SkippedFault): Item {
 }
 
 function describeFault(fault: FaultWindow, scenario: ScenarioResult): Item {
-  const { kind, startMs, endMs, proof } = fault;
+  const { kind, name, startMs, endMs, proof } = fault;
+  const label = name === undefined ? kind : `${name}: ${kind}`;
   const observed = proof.observations.length === 0 ? 'no observed effect' : series(proof.observations.map(quote));
   return {
-    text: quote(`${kind} of ${targetWords(fault)}, ${formatDuration(startMs)} to ${formatDuration(endMs)}`),
+    text: quote(`${label} of ${targetWords(fault)}, ${formatDuration(startMs)} to ${formatDuration(endMs)}`),
     ...(proof.proven ? { markerTone: 'good' } : { marker: '✗', tone: 'bad' }),
     isFolded: proof.proven && scenario.faults.length > MAX_UNFOLDED,
     facts: [
