@@ -249,6 +249,10 @@ const scenarioResult = z.strictObject({
     .describe(
       'What was cut, not seen or not kept, such as a log on a full disk or a service that never got ready. The numbers may still be used',
     ),
+  telemetryGaps: z
+    .array(z.string())
+    .optional()
+    .describe('Members whose every scrape failed, and spans that were refused, with the reasons'),
   verdicts: z.strictObject({
     fast: z.enum(['passed', 'failed', 'unknown', 'unchecked', 'invalid']),
     correct: z

@@ -75,6 +75,8 @@ export interface Measured {
   readonly metricsPath: string;
   /** Notes on metrics that were not recorded, and on iterations that a script had no time for. */
   readonly notes: readonly string[];
+  /** Names the members whose every scrape failed. */
+  readonly failedScrapes?: readonly string[];
   readonly finalReads: readonly PlannedOperation[];
   readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */

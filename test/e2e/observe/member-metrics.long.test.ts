@@ -53,3 +53,46 @@ test('a counter that is born after a crash is counted to the last request, and t
   });
   expect(absent).toMatchObject({ observed: 0, passed: true });
 }, 120_000);
+
+/** Counts its requests, and serves that count on a second port. It sends one batch of spans to a wrong path. */
+const SECOND_PORT = `
+import { appendFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+let seen = 0;
+createServer((_, response) => response.end('# TYPE seen_total counter\\nseen_total ' + seen + '\\n')).listen(process.env.ADMIN, '127.0.0.1');
+createServer((request, response) => {
+  if (request.url !== '/order') return response.writeHead(404).end();
+  const receiver = process.env.OTEL_EXPORTER_OTLP_TRACES_ENDPOINT ?? process.env.OTEL_EXPORTER_OTLP_ENDPOINT;
+  if (seen++ === 0) void fetch(new URL('/api/traces', receiver), { method: 'POST', body: '{}' });
+  appendFileSync('seen.log', 'x');
+  response.end();
+}).listen(process.env.PORT, '127.0.0.1');`;
+
+test('metrics come from a second port, each fault has its figures, and the screen names missing telemetry', async () => {
+  writeFileSync(join(folder.path, 'second-port.mjs'), SECOND_PORT);
+  const service = `command: [process.execPath, 'second-port.mjs'], ports: ['admin'], env: ({ ports }) => ({ ADMIN: ports.admin })`;
+  const path = folder.writeOwn(`
+    system: { kind: 'processes', services: { mute: { ${service}, metrics: '/metrics' }, api: { ${service}, metricsPort: 'admin' } } },
+    warmup: '0s', recovery: '200ms', operationTimeout: '30s', passes: 'timed',
+    loads: { orders: { executor: 'constant-vus', vus: 2, duration: '5s', workload: { kind: 'http', url: '/order' } } },
+    faults: [
+      { kind: 'latency', name: 'slow', target: 'api', links: 'clients', delay: '100ms', at: '1s', duration: '1s' },
+      { kind: 'pause', target: 'api', at: '3s', duration: '1s' },
+    ],
+    thresholds: {
+      'metric{name:seen_total,member:api}': ['count>0'],
+      'response_time{fault:slow}': ['max>=100'],
+      'response_time{phase:after}': ['max>0'],
+    }`);
+  const results = join(folder.path, 'second-port');
+  const run = folder.start(['run', path, '--results', results]);
+  expect((await run.ended).code, run.out() + run.err()).toBe(0);
+  const { thresholds, faultRows } = (await folder.resultOf(results)).scenarios[0];
+  expect(thresholds[0].observed).toBe(readFileSync(join(folder.path, 'seen.log'), 'utf8').length);
+  expect(faultRows.map(({ name, kind }) => name ?? kind)).toEqual(['slow', 'pause']);
+  expect(thresholds[1].observed).toBeCloseTo(faultRows[0].max, -1);
+  const screen = run.out().replaceAll(/\s+/g, ' ');
+  expect(screen).toMatch(/during slow .* during pause/);
+  expect(screen).toContain('mute never responded with metrics: /metrics responded with HTTP 404');
+  expect(screen).toContain('refused 1 request with spans, so traces are incomplete: the OTLP receiver has no path /api/traces');
+}, 120_000);

@@ -61,6 +61,8 @@ export class RunMetrics {
   readonly path: string;
   /** Notes on what is missing in the record, and why. `stop` fills this list. */
   readonly notes: string[] = [];
+  /** Names the members whose every scrape failed, with the reason. `stop` fills this list. */
+  readonly failedScrapes: string[] = [];
   readonly #record: MetricsRecorder;
   readonly #scraper: Scraper;
   readonly #unsubscribe: (() => void) | undefined;
@@ -118,8 +120,8 @@ export class RunMetrics {
     if (problem !== undefined) this.notes.push(`${METRICS_FILE} ends early: ${problem}`);
     for (const silent of this.#scraper.silent)
       if (silent.job !== NODE_JOB)
-        this.notes.push(
-          `${silent.instance} never responded with metrics: ${silent.problem}. Let it serve Prometheus metrics, or correct the address (in a scenario, the option metrics)`,
+        this.failedScrapes.push(
+          `${silent.instance} never responded with metrics: ${silent.problem}. Let it serve Prometheus metrics, or correct the address (in a scenario, the options metrics and metricsPort)`,
         );
   }
 }

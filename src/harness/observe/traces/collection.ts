@@ -6,6 +6,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { safeLine } from '../../../runtime/plain-text.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { abortable, withTimeout } from '../../../runtime/wait.ts';
@@ -69,12 +70,21 @@ const READ_POLL_MS = 1_000;
 /** Spans up to this age may not have been fetched yet, so they are lost if a fault kills their process. */
 const UNASKED_MS = 2_000;
 
+/** A reason may quote the sender's path or header. */
+const MAX_REASON = 300;
+
+interface RefusedSpans {
+  readonly requests: number;
+  readonly firstReason: string;
+}
+
 export class TraceCollection {
   readonly #clock: Clock;
   readonly #onSpans: CollectionOptions['onSpans'];
   readonly #receiving: ReceiverOptions;
   /** One receiver for each address of this machine. The first listens on loopback. */
   readonly #receivers: TraceReceiver[] = [];
+  #refused: RefusedSpans | undefined;
   readonly #selection: TraceSelection;
   readonly #store: TraceStore;
   /** Ids of the candidate traces (those that may be kept) that `takeWanted` has not returned yet. */
@@ -99,9 +109,24 @@ export class TraceCollection {
 
   /** Also receives at another address of this machine. Resolves with the URL, or rejects. */
   async listenAt(host: string, port = 0): Promise<string> {
-    const receiver = await startTraceReceiver({ ...this.#receiving, host, port });
+    const receiver = await startTraceReceiver({
+      ...this.#receiving,
+      onRefusedSpans: (reason) => this.#countRefusal(reason),
+      host,
+      port,
+    });
     this.#receivers.push(receiver);
     return receiver.url;
+  }
+
+  /** Undefined unless a receiver has refused spans. */
+  get refused(): RefusedSpans | undefined {
+    return this.#refused;
+  }
+
+  #countRefusal(reason: string): void {
+    const { requests = 0, firstReason = safeLine(reason, MAX_REASON) } = this.#refused ?? {};
+    this.#refused = { requests: requests + 1, firstReason };
   }
 
   get url(): string {

@@ -10,6 +10,9 @@ import { type BodyReader, Refusal, refusalOf } from './body-reader.ts';
 /** Takes the unpacked body of a request, and returns OTLP's response. @throws OtlpError */
 export type Accept = (signal: Signal, body: Buffer, format: Format) => object;
 
+/** @param signal undefined for an unknown path */
+export type OnRefusal = (signal: Signal | undefined, refusal: Refusal) => void;
+
 const METHODS: ReadonlyMap<string | undefined, Signal> = new Map([
   ['/opentelemetry.proto.collector.trace.v1.TraceService/Export', 'traces'],
   ['/opentelemetry.proto.collector.metrics.v1.MetricsService/Export', 'metrics'],
@@ -31,7 +34,7 @@ export function statusCodeOf(httpStatus: number): number {
 }
 
 /** Returns a server that does not listen. It serves the sockets that it gets as `connection` events. */
-export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
+export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number, onRefusal: OnRefusal): Http2Server {
   // Few runs receive OTLP over gRPC, so the others do not load HTTP/2.
   const { createServer } = process.getBuiltinModule('node:http2');
   return createServer({ settings: { maxConcurrentStreams: MAX_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
@@ -43,7 +46,11 @@ export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number
     );
     void call(stream, headers, reader, accept).then(
       (response) => respond(stream, response),
-      (error: unknown) => refuse(stream, refusalOf(error)),
+      (error: unknown) => {
+        const refusal = refusalOf(error);
+        if (!stream.destroyed && !stream.closed) onRefusal(METHODS.get(headers[':path']), refusal);
+        refuse(stream, refusal);
+      },
     );
   });
 }

@@ -379,3 +379,26 @@ describe('a request that is not for it', () => {
     expect((await post(frame())).status).toBe(200);
   });
 });
+
+test('reports the spans that it refuses, but neither other signals nor a health check', async () => {
+  const reasons: string[] = [];
+  const own = await startTraceReceiver({
+    limits: { bodyBytes: 100 },
+    onSpans: () => 0,
+    onRefusedSpans: (each) => reasons.push(each),
+  });
+  const send = (path: string, method: string, type: string, body?: string) =>
+    fetch(new URL(path, own.url), { method, body, headers: { 'content-type': type } }).then((response) => response.text());
+  await send('/v1/traces', 'POST', JSON_TYPE, '{}');
+  await send('/', 'GET', JSON_TYPE);
+  await send('/v1/logs', 'POST', 'text/plain', 'a line');
+  await send('/api/traces', 'POST', JSON_TYPE, '{}');
+  await send('/v1/traces', 'POST', 'text/plain', '{}');
+  await send('/v1/traces', 'POST', JSON_TYPE, frame());
+  await own.close();
+  expect(reasons.map((reason) => /no path|content type|at most 100 bytes/.exec(reason)?.[0])).toEqual([
+    'no path',
+    'content type',
+    'at most 100 bytes',
+  ]);
+});

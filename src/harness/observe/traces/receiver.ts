@@ -8,7 +8,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { closeNow, listen } from '../../../runtime/listen.ts';
 import { decodeRequest, encodeProblem, encodeResponse, type Format, type Signal } from '../otlp/encoding.ts';
 import { BodyReader, RECEIVER_LIMITS, type ReceiverLimits, Refusal, refusalOf } from './body-reader.ts';
-import { type Accept, grpcServer, statusCodeOf } from './otlp-grpc.ts';
+import { type Accept, grpcServer, type OnRefusal, statusCodeOf } from './otlp-grpc.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -20,6 +20,8 @@ export interface ReceiverOptions {
   readonly onSpans: (spans: ReceivedSpan[]) => number;
   /** Default: metrics and logs are accepted and discarded. */
   readonly onSignal?: OnSignal | undefined;
+  /** Receives the reason for each request of spans that is refused for good. */
+  readonly onRefusedSpans?: ((reason: string) => void) | undefined;
   readonly limits?: Partial<ReceiverLimits>;
   /** Address of this machine to listen at. Default 127.0.0.1. */
   readonly host?: string;
@@ -45,6 +47,10 @@ export async function startTraceReceiver(options: ReceiverOptions): Promise<Trac
   const limits = { ...RECEIVER_LIMITS, ...options.limits };
   const reader = new BodyReader(limits);
   const accept = acceptor(options);
+  // A sender repeats a request that got 503. A request for an unknown path probably has spans, because every SDK sends those.
+  const onRefusal: OnRefusal = (signal, { status, message }) => {
+    if (status !== 503 && (signal ?? 'traces') === 'traces') options.onRefusedSpans?.(message);
+  };
   const server = createServer({
     requestTimeout: limits.requestMs,
     headersTimeout: limits.requestMs,
@@ -54,11 +60,11 @@ export async function startTraceReceiver(options: ReceiverOptions): Promise<Trac
   // Keep idle connections open, because exporters reuse one connection, with pauses of up to several seconds.
   server.keepAliveTimeout = 60_000;
   server.on('request', (request, response) => {
-    void answer(request, reader, accept).then((reply) => send(response, reply));
+    void answer(request, reader, accept, onRefusal).then((reply) => send(response, reply));
   });
   let grpc: ReturnType<typeof grpcServer> | undefined;
   const sockets = divertHttp2(server, limits.requestMs, (socket) =>
-    (grpc ??= grpcServer(reader, accept, limits.requestMs)).emit('connection', socket),
+    (grpc ??= grpcServer(reader, accept, limits.requestMs, onRefusal)).emit('connection', socket),
   );
   const port = await listen(server, options.port, host);
   return {
@@ -115,11 +121,11 @@ interface Reply {
   readonly isLast?: boolean;
 }
 
-async function answer(request: IncomingMessage, reader: BodyReader, accept: Accept): Promise<Reply> {
+async function answer(request: IncomingMessage, reader: BodyReader, accept: Accept, onRefusal: OnRefusal): Promise<Reply> {
   const type = (request.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase();
   const format: Format = type === 'application/json' ? 'json' : 'protobuf';
+  const signal = PATHS.get(request.url?.split('?')[0]);
   try {
-    const signal = PATHS.get(request.url?.split('?')[0]);
     if (signal === undefined)
       throw new Refusal(404, `the OTLP receiver has no path ${request.url}: its paths are ${[...PATHS.keys()].join(', ')}`);
     if (request.method !== 'POST') throw new Refusal(405, `${signal} must be sent with POST, not ${request.method}`);
@@ -129,7 +135,10 @@ async function answer(request: IncomingMessage, reader: BodyReader, accept: Acce
     const response = accept(signal, body, format);
     return { status: 200, format, body: format === 'json' ? JSON.stringify(response) : encodeResponse(response) };
   } catch (error) {
-    const { status, message } = refusalOf(error);
+    const refusal = refusalOf(error);
+    // Neither a health check nor a sender that has gone away has lost spans by our doing.
+    if (request.method !== 'GET' && request.errored === null) onRefusal(signal, refusal);
+    const { status, message } = refusal;
     const problem = { code: statusCodeOf(status), message };
     return { status, format, body: format === 'json' ? JSON.stringify(problem) : encodeProblem(problem), isLast: true };
   }

@@ -77,4 +77,6 @@ export interface Observation {
   readonly describe?: (result: ScenarioResult) => Promise<Partial<ScenarioResult>> | Partial<ScenarioResult>;
   /** Says which data is missing, and why. The run reads the notes after `describe`. */
   readonly notes?: Iterable<string>;
+  /** Says which of the services' own telemetry was refused, and why. */
+  readonly telemetryGaps?: readonly string[];
 }

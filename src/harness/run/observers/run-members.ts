@@ -127,7 +127,7 @@ export class RunMembers implements Observer {
     await this.#profiles;
   }
 
-  async finish(run: MeasuredRun): Promise<Required<Observation>> {
+  async finish(run: MeasuredRun): Promise<Required<Omit<Observation, 'telemetryGaps'>>> {
     const { metricsPath, startedWallMs } = run.measured;
     const targets = [...run.metrics, ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
     const { thresholds, system } = this.#scenario;

@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { outgoingSpan, type Resource, resourceOf } from '../../../telemetry/readable-span.ts';
@@ -201,6 +202,7 @@ export class RunTraces implements Observer {
       evidence: { spanLog: this.#spanLog },
       describe: () => (kept ? { traces: withLosses(kept, counts, this.#options) } : {}),
       notes: [...this.#notes, ...(kept ? this.notesOn(kept) : [])],
+      telemetryGaps: this.describeRefusals(),
     };
   }
 
@@ -292,12 +294,20 @@ export class RunTraces implements Observer {
     };
   }
 
+  describeRefusals(): string[] {
+    const { refused } = this.#collection;
+    if (refused === undefined) return [];
+    return [
+      `Windtunnel refused ${plural(refused.requests, 'request')} with spans, so traces are incomplete: ${refused.firstReason}`,
+    ];
+  }
+
   /** Returns notes for the user about a service's spans that did not arrive. */
   notesOn({ spansReceived }: ScenarioTraces): string[] {
     const [address] = this.#options.receive ?? [];
     const { origin, problem } = this.#jaeger ?? {};
     if (problem !== undefined) return [`some traces could not be read from ${origin}: ${problem}`];
-    if (this.#hasForeignSpans || spansReceived === 0) return [];
+    if (this.#hasForeignSpans || spansReceived === 0 || this.#collection.refused !== undefined) return [];
     if (origin !== undefined)
       return [
         `${origin} has no span of the service for these requests: does the service send there, and read the header traceparent?`,

@@ -34,6 +34,8 @@ export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
     ...(await summariseScript(run, result)),
   ]);
   if (notes.size > 0) result = { ...result, notes: [...notes] };
+  const telemetryGaps = [...(measured.failedScrapes ?? []), ...observations.flatMap((each) => each.telemetryGaps ?? [])];
+  if (telemetryGaps.length > 0) result = { ...result, telemetryGaps };
   const { spanLog = new SpanLog(), calls, surveyed, resources } = evidence;
   return withDiagnosis(result, spanLog, options.folder, calls, surveyed, resources);
 }

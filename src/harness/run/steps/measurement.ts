@@ -369,6 +369,7 @@ class Measurement {
       durationMs: load.durationMs,
       metricsPath: this.#metrics.path,
       notes: this.#metrics.notes,
+      failedScrapes: this.#metrics.failedScrapes,
       finalReads: load.finalReads,
       loadSummaries: load.loads,
       aborted: this.#crossed.signal.aborted,

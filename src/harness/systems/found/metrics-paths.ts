@@ -33,10 +33,23 @@ interface Scraped {
   readonly members: readonly FoundPlace[];
   readonly httpEndpoints: readonly string[];
   readonly metrics?: MetricsPaths | undefined;
+  readonly metricsPort?: Readonly<Record<string, number>> | undefined;
 }
 
 /** Returns the endpoints to scrape. Empty unless the scenario asks for metrics, because a scrape is an unscheduled request. */
-export function metricsAt({ members, httpEndpoints, metrics }: Scraped, askedFor: AskedFor | undefined): Launched['metrics'] {
+export function metricsAt(system: Scraped, askedFor: AskedFor | undefined): Launched['metrics'] {
+  const { members, metrics, metricsPort = {} } = system;
+  const apart = members.flatMap(({ name, service, address }) => {
+    if (!Object.hasOwn(metricsPort, service)) return [];
+    const path = isList(metrics) ? undefined : typeof metrics === 'object' ? metrics[service] : metrics;
+    return [{ job: service, instance: name, endpoint: address.replace(/\d+$/, String(metricsPort[service])), path }];
+  });
+  if (apart.length > 0 && metrics === undefined) return apart;
+  const others = listAtOwnPorts(system, askedFor).filter(({ instance }) => !apart.some((each) => each.instance === instance));
+  return [...apart, ...others];
+}
+
+function listAtOwnPorts({ members, httpEndpoints, metrics }: Scraped, askedFor: AskedFor | undefined): Launched['metrics'] {
   if (isList(metrics)) {
     const urls = [...new Set(metrics)].map((text) => new URL(text));
     return urls.map(({ host, pathname, href }, at) => {

@@ -10,7 +10,7 @@ interface ValidSystem {
   readonly links?: false;
   readonly network?: string | undefined;
   /** The services. There is at least one. */
-  readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics'>[];
+  readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics' | 'metricsPort'>[];
 }
 
 /** Returns the facts of a `processes` or `containers` system. @param offers parts in addition to those that both kinds offer */
@@ -71,11 +71,7 @@ export function launchedServices(system: RunningSystem, { services }: ValidSyste
   const endpoints = names.map((member) => running(member).endpoint);
   return {
     system,
-    metrics: services.flatMap(({ name: job, members, metrics: path }) =>
-      path === undefined
-        ? []
-        : members.map((member) => ({ job, instance: member, endpoint: running(member).directEndpoint, path })),
-    ),
+    metrics: listMetricsEndpoints(system, services),
     addresses: {
       endpoints,
       httpEndpoints: endpoints,
@@ -85,4 +81,17 @@ export function launchedServices(system: RunningSystem, { services }: ValidSyste
       ),
     },
   };
+}
+
+/** Leaves out the members that have no port for their metrics. */
+export function listMetricsEndpoints(system: RunningSystem, services: ValidSystem['services']): Launched['metrics'] {
+  return services.flatMap(({ name: job, members, metrics: path, metricsPort }) => {
+    if (path === undefined) return [];
+    const running = system.members.filter(({ id }) => members.includes(id));
+    const endpoints = running.map(({ id, directEndpoint, furtherEndpoints }) => {
+      const endpoint = metricsPort === undefined ? directEndpoint : furtherEndpoints?.[metricsPort];
+      return { job, instance: id, endpoint: known(endpoint, `${id} has the port of its metrics`), path };
+    });
+    return endpoints.filter(({ endpoint }) => endpoint !== '');
+  });
 }

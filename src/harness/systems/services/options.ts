@@ -81,6 +81,11 @@ export interface CommonService<M = Member> {
   readonly role?: (member: M) => Promise<'leader' | 'follower' | undefined>;
   /** Path of Prometheus metrics for the result, such as '/metrics'. */
   readonly metrics?: string;
+  /**
+   * Port of `metrics`, as a number or a name from `ports`. With this option, `metrics` defaults to '/metrics'. Default: the
+   * further port that is called 'metrics', or else the main port.
+   */
+  readonly metricsPort?: number | string;
 }
 
 export const RESTART_POLICIES = ['no', 'on-failure', 'always'] as const;
@@ -138,6 +143,9 @@ export function commonOptions<M>() {
     }).prefault({}),
     role: aFunction<NonNullable<CommonService<M>['role']>>().optional(),
     metrics: path().optional(),
+    metricsPort: z
+      .union([integer(1, 65_535), serviceName()], 'must be a port from 1 to 65535, or a name from `ports`')
+      .optional(),
   };
 }
 
@@ -156,15 +164,25 @@ export interface ValidService<Definition> {
   /** Whether the service has `role`. */
   readonly hasRoles: boolean;
   readonly metrics?: string | undefined;
+  /** Name of the further port that has the metrics. */
+  readonly metricsPort?: number | string | undefined;
   readonly [definition]: Definition;
 }
 
-function validService<Definition extends Pick<CommonDefinition<never>, 'count' | 'role' | 'metrics'>>(
+function validService<Definition extends Pick<CommonDefinition<never>, 'count' | 'role' | 'metrics' | 'metricsPort'>>(
   each: string,
   one: Definition,
 ): ValidService<Definition> {
   const members = one.count === 1 ? [each] : Array.from({ length: one.count }, (_, at) => `${each}-${at + 1}`);
-  return { name: each, members, hasRoles: one.role !== undefined, metrics: one.metrics, [definition]: one };
+  const { role, metrics, metricsPort } = one;
+  return {
+    name: each,
+    members,
+    hasRoles: role !== undefined,
+    metrics,
+    ...(metricsPort !== undefined && { metricsPort }),
+    [definition]: one,
+  };
 }
 
 /** Returns the schema of a system that consists of named services. @param settings options of the whole system */

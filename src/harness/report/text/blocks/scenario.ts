@@ -82,6 +82,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', describeLeftOut(scenario), { rank: RANK.cause, keep: 1 }),
     verdicts(scenario),
     { ...sentences('!', describeOutsideServers(scenario), { rank: RANK.cause, keep: 2 }), tone: 'doubtful' },
+    { ...sentences('!', scenario.telemetryGaps ?? [], { rank: RANK.verdict, keep: 2, more: moreWarnings }), tone: 'doubtful' },
     { ...sentences('!', describeWarnings(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'doubtful' },
     { ...sentences('!', [...redirected, ...faultDoubts(scenario)], { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },

@@ -45,6 +45,7 @@ export function scenarioAlarms(scenario: ScenarioResult): Alarm[] {
       'response times drifted, so the figures depend on the length of the run:',
       unsteadyLoads(scenario),
     ),
+    ...listUnder('MISSING', 'the telemetry of services is incomplete:', scenario.telemetryGaps ?? []),
     ...listUnder('OVERHEAD', '', describeLinkCost(scenario)),
     ...listUnder('NOTES', '', notes),
   ];

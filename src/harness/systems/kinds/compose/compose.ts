@@ -6,7 +6,7 @@ import { ScenarioError } from '../../../options/options.ts';
 import { shareBuilds } from '../../docker/share-builds.ts';
 import { metricsAt } from '../../found/metrics-paths.ts';
 import { LaunchError } from '../../running-system.ts';
-import { launchedServices } from '../../services/facts.ts';
+import { launchedServices, listMetricsEndpoints } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type LaunchContext, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
 import { noteExposure } from './app/exposure.ts';
@@ -178,16 +178,23 @@ function addressed(
 ): Launched {
   const addressOf = (member: string): string => running.members.find(({ id }) => id === member)?.directEndpoint ?? '';
   // Sorts the front service (the entry point) last, because requests that name only a path go to the last service.
-  const services = longRunning(outline)
+  const all = longRunning(outline)
     .toSorted((a, b) => Number(a.name === front) - Number(b.name === front))
-    .map(({ name, members, settings: { role, metrics } }) => ({
+    .map(({ name, members, settings: { role, metrics, metricsPort } }) => ({
       name,
-      members: members.filter((member) => addressOf(member) !== ''),
+      members,
       hasRoles: role !== undefined,
       metrics,
+      metricsPort,
     }));
-  const { addresses, ...rest } = launchedServices(running, { kind: system.kind, services });
-  const launched = { ...rest, addresses: { ...addresses, publishedPorts: servicesByPublishedPort(outline), movedPorts } };
+  const services = all.map((service) => ({ ...service, members: service.members.filter((member) => addressOf(member) !== '') }));
+  const { addresses } = launchedServices(running, { kind: system.kind, services });
+  // A worker may have no port but that of its metrics.
+  const launched = {
+    system: running,
+    metrics: listMetricsEndpoints(running, all),
+    addresses: { ...addresses, publishedPorts: servicesByPublishedPort(outline), movedPorts },
+  };
   if (system.metrics === undefined && launched.metrics.length > 0) return launched;
   const places = services.flatMap(({ name: service, members }) =>
     members.map((name) => ({ name, service, address: addressOf(name) })),

@@ -310,9 +310,9 @@ function chosenFront(
   const isOnHost = system.app !== undefined && (system.app.command !== undefined || hasOnlyDependencies(outline));
   const isApp = isOnHost && (system.requestsTo ?? APP) === APP;
   const { service, isGuessed } = (isApp ? undefined : frontOf(outline, system.requestsTo, system[definition])) ?? {};
-  const portless = outline.find(({ name, ports, settings: { metrics, ready } }) => {
+  const portless = outline.find(({ name, ports, settings: { metrics, metricsPort, ready } }) => {
     const isAsked = ready === 'tcp' || (typeof ready === 'object' && 'http' in ready);
-    return ports.length === 0 && (name === service?.name || metrics !== undefined || isAsked);
+    return ports.length === 0 && (name === service?.name || (metrics !== undefined && metricsPort === undefined) || isAsked);
   });
   if (portless !== undefined)
     throw new LaunchError(

@@ -15,6 +15,7 @@ import {
   type Readiness,
   serviceName,
 } from '../../services/options.ts';
+import { nameMetricsPort } from '../../services/metrics-port.ts';
 import type { CallableService } from '../../services/callable-service.ts';
 import { type HostApp, hostAppSchema, type HostTests } from './app/options.ts';
 
@@ -22,10 +23,10 @@ import { type HostApp, hostAppSchema, type HostTests } from './app/options.ts';
 export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
 
 /** Options of a service that add to the compose file, or override it for the run. */
-export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role' | 'metrics'> {
+export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role' | 'metrics' | 'metricsPort'> {
   /** Port inside the container. Default: one of its `ports`, its `expose` or its image's EXPOSE. */
   readonly port?: number;
-  /** Further ports inside the container that `ready` and `role` need, by name. */
+  /** Further ports inside the container that `ready`, `role` and `metricsPort` need, by name. */
   readonly ports?: Readonly<Record<string, number>>;
   /** Number of members, 1 to 32. Default: its `deploy.replicas` or `scale`, or else 1. */
   readonly count?: number;
@@ -155,7 +156,7 @@ const SERVICE = "a port such as 8080, or options such as { ready: { http: '/heal
 const port = () => integer(1, 65_535);
 
 const service = deferred(() => {
-  const { count, ready, role, metrics } = commonOptions<ComposeMember>();
+  const { count, ready, role, metrics, metricsPort } = commonOptions<ComposeMember>();
   return options(
     {
       port: port().optional(),
@@ -167,9 +168,10 @@ const service = deferred(() => {
       job: trueOrFalse().optional(),
       role,
       metrics,
+      metricsPort,
     },
     `${SERVICE}. Options of the whole system, such as profiles, are the third argument`,
-  );
+  ).transform(nameMetricsPort);
 });
 
 export type ServiceSettings = z.output<typeof service>;

@@ -147,7 +147,7 @@ function findAppProblems(services: readonly string[], system: ValidComposeFile):
     system.network === 'packets' &&
       "network: 'packets' acts only between containers, so it cannot be used with `app`. Use network: 'links', or remove the option",
     (count > 1 || job || ports !== undefined) &&
-      `services.${APP}: an application on the host cannot have count, job or ports. Remove these options`,
+      `services.${APP}: an application on the host cannot have count, job, ports or metricsPort. Remove these options; the system's option metrics takes a list of URLs`,
   ].filter((problem) => problem !== false);
 }
 

@@ -17,6 +17,7 @@ import {
   type SupervisedService,
   type ValidService,
 } from '../../services/options.ts';
+import { nameMetricsPort } from '../../services/metrics-port.ts';
 import type { CallableService } from '../../services/callable-service.ts';
 
 /**
@@ -86,13 +87,15 @@ const service = deferred(() =>
       ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
     },
     "a service such as { image: 'redis:8', port: 6379 }",
-  ).superRefine(({ image, container, port: main, ready }, context) => {
-    const refuse = (message: string) => context.addIssue({ code: 'custom', message });
-    if ((image === undefined) === (container === undefined))
-      refuse("needs either an image or a container, such as { image: 'redis:8' }");
-    if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
-      refuse("needs the port that it listens on, such as { port: 6379 }; if it listens on no port, set ready: 'started'");
-  }),
+  )
+    .superRefine(({ image, container, port: main, ready }, context) => {
+      const refuse = (message: string) => context.addIssue({ code: 'custom', message });
+      if ((image === undefined) === (container === undefined))
+        refuse("needs either an image or a container, such as { image: 'redis:8' }");
+      if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
+        refuse("needs the port that it listens on, such as { port: 6379 }; if it listens on no port, set ready: 'started'");
+    })
+    .transform(nameMetricsPort),
 );
 
 export type ContainerServiceDefinition = z.output<typeof service>;

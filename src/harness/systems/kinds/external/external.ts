@@ -76,7 +76,7 @@ function storeOf({ endpoints, protocol, [says]: said }: ValidExternal): Store | 
 
 export function metricsOf(system: ValidExternal, askedFor: AskedFor | undefined): Launched['metrics'] {
   const { endpoints, httpEndpoints, protocol, metrics, [says]: said } = system;
-  if (askedFor?.protocol !== true || metrics !== undefined) return metricsAt(system, askedFor);
+  if (askedFor?.protocol !== true || (metrics ?? system.metricsPort) !== undefined) return metricsAt(system, askedFor);
   // etcd serves its metrics on its gRPC port. Windtunnel nodes serve metrics only on their HTTP port.
   const hasHttp = said?.httpEndpoints === true || askedFor.metrics;
   const all = new Set([...(protocol === 'etcd' ? endpoints : []), ...(hasHttp ? httpEndpoints : [])]);

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { deferred } from '../../../../runtime/deferred.ts';
-import { matching, oneOf, options, text } from '../../../options/options.ts';
+import { integer, matching, oneOf, options, text } from '../../../options/options.ts';
 import type { FoundPlace } from '../../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';
@@ -36,6 +36,8 @@ export interface ExternalOptions {
   readonly protocol?: 'windtunnel' | 'etcd';
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
   readonly metrics?: MetricsPaths;
+  /** Ports of the metrics, by service, as in `{ api: 9464 }`. Their path defaults to '/metrics'. Default: the services' own ports. */
+  readonly metricsPort?: Readonly<Record<string, number>>;
   /** PEM file of the CA that signed the certificates of Windtunnel's nodes. Default: no TLS. */
   readonly ca?: string;
   /** File with the token that Windtunnel's nodes require. Default: none. */
@@ -79,6 +81,7 @@ export interface ValidExternal {
     readonly httpEndpoints: boolean;
   };
   readonly metrics?: MetricsPaths | undefined;
+  readonly metricsPort?: Readonly<Record<string, number>> | undefined;
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
   /** The members of all services. */
@@ -110,6 +113,7 @@ export const externalSchema = deferred(() =>
     httpEndpoints: addresses().optional(),
     protocol: oneOf('windtunnel', 'etcd').optional(),
     metrics: metricsPaths(),
+    metricsPort: z.record(z.string(), integer(1, 65_535), 'must be a port for each service, such as { api: 9464 }').optional(),
     ca: text('a path').optional(),
     tokenFile: text('a path').optional(),
   }).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
@@ -133,6 +137,15 @@ export const externalSchema = deferred(() =>
       refuse(['start', name], 'applies only to a service that is listed in the option processes');
     for (const name of strangersIn(same.metrics, same.services))
       refuse(['metrics', name], 'is not among the services: use a name from the option services');
+    for (const name of Object.keys(same.metricsPort ?? {})) {
+      const hosts = same.services[name]?.map((each) => each.replace(/:\d+$/, ''));
+      if (hosts === undefined) refuse(['metricsPort', name], 'is not among the services: use a name from the option services');
+      else if (new Set(hosts).size < hosts.length)
+        refuse(
+          ['metricsPort', name],
+          'cannot be one port for several members on one host: list their URLs in the option metrics',
+        );
+    }
     const last = Object.values(same.services).at(-1) ?? [];
     const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
     const said = {

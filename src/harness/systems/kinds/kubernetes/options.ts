@@ -29,7 +29,7 @@ export interface KubernetesService {
    */
   readonly metrics?: string;
   /**
-   * Number or name of the pod's port for `metrics`. Default: the annotation prometheus.io/port, or
+   * Number or name of the pod's port for `metrics`, which then defaults to '/metrics'. Default: the annotation prometheus.io/port, or
    * else a port with 'metrics' in its name, or the container's first port.
    */
   readonly metricsPort?: number | string;
@@ -90,7 +90,7 @@ const service = deferred(() =>
       metricsPort: z.union([integer(1, 65_535), matching(/[a-z]/, PORT)], `must be ${PORT}`).optional(),
     },
     "a service such as { labels: { app: 'api' } }",
-  ),
+  ).transform((given) => (given.metricsPort === undefined ? given : { ...given, metrics: given.metrics ?? '/metrics' })),
 );
 
 export const kubernetesSchema = deferred(() =>

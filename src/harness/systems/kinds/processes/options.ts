@@ -18,6 +18,7 @@ import {
   type SupervisedService,
   type ValidService,
 } from '../../services/options.ts';
+import { nameMetricsPort } from '../../services/metrics-port.ts';
 import type { CallableService } from '../../services/callable-service.ts';
 import { MAX_MEMBERS } from '../../network/addresses.ts';
 
@@ -120,14 +121,16 @@ const service = deferred(() =>
       ports: z.union([z.array(serviceName()), z.record(serviceName(), integer(1, 65_535))], PORTS).default([]),
     },
     "a service such as { command: ['node', 'server.js'] }",
-  ).superRefine(({ spare, count }, context) => {
-    if (spare >= count)
-      context.addIssue({
-        code: 'custom',
-        path: ['spare'],
-        message: `must be less than count (${count}), which includes the spare instances`,
-      });
-  }),
+  )
+    .superRefine(({ spare, count }, context) => {
+      if (spare >= count)
+        context.addIssue({
+          code: 'custom',
+          path: ['spare'],
+          message: `must be less than count (${count}), which includes the spare instances`,
+        });
+    })
+    .transform(nameMetricsPort),
 );
 
 export type ServiceDefinition = z.output<typeof service>;
