@@ -94,7 +94,7 @@ export function hasHiddenValues(args: readonly string[]): boolean {
 /** Fields of documents that may quote a server, a program or a user's function. 'a.b' is the field b of a, or of a's items. */
 const QUOTING = new Set(
   `description doubt doubts error explanation failedTeardown invalid labels lastLines lateness lostBecause message missing note
-  notes observations open problem reason reasons restartedBecause stack statusReason stoppedBecause warnings
+  notes observations open problem reason reasons restartedBecause stack statusReason stoppedBecause telemetryGaps warnings
   causes.name plan.routes counted.route diagnosis.summary`.split(/\s+/),
 );
 
