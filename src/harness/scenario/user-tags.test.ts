@@ -14,7 +14,10 @@ function validate(metric: string, more: object = { tags: { type: 'api', version:
 test.each([
   ['response_time{phse:baseline}', "cannot be filtered by 'phse'; did you mean 'phase'?"],
   ['errors{cod:x}', "cannot be filtered by 'cod'; did you mean 'code'?"],
-  ['response_time{constructor:x}', "cannot be filtered by 'constructor'; it has phase, fault, operation, load, outcome, type, version"],
+  [
+    'response_time{constructor:x}',
+    "cannot be filtered by 'constructor'; it has phase, fault, operation, load, outcome, type, version",
+  ],
   ['http_reqs{typ:api}', "cannot be filtered by 'typ'; did you mean 'type'?"],
   ['http_reqs{type:apo}', "names the type 'apo', but the loads have api; did you mean 'api'?"],
 ])('%s is refused before the run, if only loads can have tags', (metric, message) => {

@@ -27,6 +27,8 @@ const COOL_ROUNDS = 3;
 const SWEEPS_PER_ROUND = 10;
 /** Share of the attempts that take a long stretch and stay cool. They move operations that took unusually long. */
 const WIDE_SHARE = 0.3;
+/** Share of the other late attempts that spend many sweeps on a short stretch. They untangle neighbours with many transfers. */
+const NARROW_SHARE = 0.5;
 /** Share of the late attempts near unanswered transfers that are kept even if they are worse. */
 const WORSE_SHARE = 0.2;
 /** A guess may misplace a stale read by as many positions as reads lag, but seldom by more than these. */
@@ -105,6 +107,12 @@ export class OrderSearch {
     if (round < COOL_ROUNDS) return { reach: Math.ceil(this.#overlap / 2), sweeps, firstColdness: round === 0 ? FROZEN : COOL };
     if (random.chance(WIDE_SHARE))
       return { reach: Math.ceil(this.#overlap * (2 + growth / 3)), sweeps: Math.ceil(sweeps / 3), firstColdness: COOL };
+    if (round >= FIRST_MENDING_ROUND && random.chance(NARROW_SHARE))
+      return {
+        reach: random.integer(1, Math.ceil(this.#overlap / 2)),
+        sweeps: 4 * sweeps,
+        firstColdness: HOT + random.float() / 2,
+      };
     return { reach: Math.ceil(this.#overlap * (0.5 + growth / 16)), sweeps, firstColdness: HOT + random.float() / 2 };
   }
 
