@@ -7,7 +7,7 @@ import { assert } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 
 /** Minimum number of points on each side of a change. Fewer are outliers rather than a new level. */
-const MIN_SEGMENT = 3;
+export const MIN_SEGMENT = 3;
 
 /** Minimum length of a series. A shorter one has too few permutations to reach significance. */
 export const MIN_POINTS = 10;

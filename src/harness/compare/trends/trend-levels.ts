@@ -5,6 +5,7 @@ import { Random } from '../../../runtime/random.ts';
 import type { Trend, TrendPoint } from '../../result/documents/trends.ts';
 import { changePoints, MIN_POINTS } from '../statistics/change-points.ts';
 import { listValues } from '../figures/request-counts.ts';
+import { findPlainStep } from './plain-step.ts';
 import { meanOf } from '../../../runtime/sum.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
 
@@ -51,7 +52,8 @@ export function findLevels({ points: all, counts, ...series }: GrowingTrend): Tr
   const scale = (value: number): number => (hasLogarithm ? Math.log(value) : value);
   const scaled = values.map(scale);
   const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
-  const found = changePoints(scaled, new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`));
+  const random = new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`);
+  const found = points.length < MIN_POINTS ? findPlainStep(series, values) : changePoints(scaled, random);
   const ends = [0, ...found.map(({ at }) => at), points.length];
   const level = (stretch: number) => medianOf(scaled.slice(ends[stretch], ends[stretch + 1]));
   const last = points.slice(ends.at(-2)).map(({ value }) => scale(value));
@@ -62,7 +64,7 @@ export function findLevels({ points: all, counts, ...series }: GrowingTrend): Tr
     ...(band !== undefined && {
       band: { low: unscaled(band.low), median: unscaled(band.middle), high: unscaled(band.high), points: last.length },
     }),
-    ...(points.length >= MIN_POINTS && {
+    ...((points.length >= MIN_POINTS || found.length > 0) && {
       changes: found.map(({ at, p }, stretch) => ({
         at,
         p,

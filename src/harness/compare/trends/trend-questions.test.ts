@@ -11,7 +11,7 @@ const TIMED = recorded(new Random(1), 'text/parse', 500);
 
 /**
  * Returns a history with a commit for each night. '|' marks the commit of --since. The letters say what became of
- * each night's scenario: ok, slow, failed, invalid, absent, unreadable, another configuration, or slow without a commit ('?').
+ * each night's scenario: ok, slow, 50 times slower ('S'), failed, invalid, absent, unreadable, another configuration, or slow without a commit ('?').
  * The benchmarks run every night, except at '-'.
  */
 function record(history: string, options: Partial<TrendOptions> = {}) {
@@ -28,7 +28,7 @@ function record(history: string, options: Partial<TrendOptions> = {}) {
       status: night === 'f' ? 'failed' : 'complete',
       invalid: night === 'i' ? ['late'] : [],
       target: night === 'c' ? 'etcd' : STEADY.target,
-      totals: { ...STEADY.totals, okPerSecond: ('s?'.includes(night) ? 50 : 100) + random.float() },
+      totals: { ...STEADY.totals, okPerSecond: (night === 'S' ? 2 : 's?'.includes(night) ? 50 : 100) + random.float() },
     };
     return [
       ...('au'.includes(night) ? [] : [emptyRun({ ...common, id: `run-${day}`, command: ['run'], scenarios: [scenario] })]),
@@ -108,4 +108,16 @@ test.each([
   ['oooooooooocccccccc|cc', '✓', 'no change for the worse in 4 results since v1'],
 ])('the headline of %s is %s %s', (history, symbol, words) => {
   expect(trendsOutcome(record(history))).toMatchObject({ symbol, words, exitCode: 0 });
+});
+
+test.each([
+  ['oooooo|SSS', 94],
+  ['o|SSS', 94],
+  ['oooooooo|S', 96],
+  ['oooooooooooo|SS', 96],
+  ['oooooo|sss', 0],
+  ['oooo|oSoo', 0],
+  ['oooSSS|SS', 0],
+])('a plain step needs no long series: %s ends with %i', (history, code) => {
+  expect(judgeQuestions(record(history).questions).code).toBe(code);
 });

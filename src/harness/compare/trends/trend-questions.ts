@@ -5,8 +5,9 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { type Trend, trendName, type Trends } from '../../result/documents/trends.ts';
 import type { Question } from '../../result/parts/questions.ts';
-import { MIN_POINTS } from '../statistics/change-points.ts';
+import { MIN_POINTS, MIN_SEGMENT } from '../statistics/change-points.ts';
 import { askAboutUnreadable } from '../recorded/comparison-questions.ts';
+import { isPlainlyWorse, PLAIN_FACTOR } from './plain-step.ts';
 import { findRegressions, judgeStep } from './regressions.ts';
 import { findGap, type MeasuredResult } from './trend-gaps.ts';
 
@@ -54,6 +55,10 @@ export function judgeRange(trends: Trends, range: RangeEvidence): { since: Trend
     if (gap !== undefined) return leaveOpen(name, `${name} ${gap}`);
     if (!trend.points.some(({ commit }) => isRecent(commit)))
       return leaveOut(name, 'it is no longer measured, or was measured on another branch');
+    if (endsInUnconfirmedStep(trend, isRecent)) {
+      const reason = `${name} is over ${PLAIN_FACTOR} times worse than before, but ${MIN_SEGMENT} results are needed to confirm a change`;
+      return { ...asked, answer: 'not answered', reason, remedy: 'Record the latest commit again.' };
+    }
     return trend.changes === undefined ? { ...leaveOut(name, TOO_SHORT), topic: 'new series' } : { ...asked, answer: 'held' };
   });
   const neverMeasured = range.isFiltered ? [] : askAboutNeverMeasured(measured, isRecent);
@@ -64,6 +69,15 @@ export function judgeRange(trends: Trends, range: RangeEvidence): { since: Trend
     since: { ref, results: recent.length, unjudged, ...(withNewSetUp > 0 && { withNewSetUp }), regressions },
     questions: orFirstResults([...ofSeries, ...neverMeasured, ...askAboutRefused(trends, commits)], trends),
   };
+}
+
+/** Whether the last points, too few for a change, are plainly worse than the level before them. */
+function endsInUnconfirmedStep(trend: Trend, isRecent: (commit?: string) => boolean): boolean {
+  const points = trend.points.slice(trend.changes?.at(-1)?.at);
+  const values = points.map(({ value }) => value);
+  for (let at = Math.max(1, points.length - MIN_SEGMENT + 1); at < points.length; at++)
+    if (isRecent(points[at]?.commit) && isPlainlyWorse(trend, values, at)) return true;
+  return false;
 }
 
 /** Counts the newest results in which a tested series continues with another configuration or machine, as one that is too short. */
