@@ -49,15 +49,15 @@ export const compare: CommandDefinition<typeof OPTIONS> = {
   notes: `BASE and HEAD are each a path, a commit or ref (all its results), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 
-The comparison shows each route's times, failures, response bytes and calls. None of these changes the exit code.
-To fail on a slowdown, use windtunnel gate. Each ratio is HEAD's figure divided by BASE's, and its interval has at least 90 %
+The comparison shows each route's times, failures, response bytes and calls. More failures outside faults fail it, and so do
+counts beyond the gate's limits. Times do not: to fail on a slowdown, use windtunnel gate. Each ratio is HEAD's figure divided by BASE's, and its interval has at least 90 %
 confidence. Every run also measures the speed of the machine, because a slower machine can look like slower code. The verdicts:
   slower, faster  the whole interval shows a change of more than 2.5 times, even after allowing for the machine's speed; 3 times if that speed is unknown or the CPUs differ
   same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for the machine's speed
   undecided       neither of these; or the loads differ, a run failed, or the figure depends on Windtunnel's proxies and only one run used them; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
-The schema of the JSON is results/comparison.schema.json. Exit codes: 95 when HEAD violates correctness, 94 when a deterministic count rose,
+The schema of the JSON is results/comparison.schema.json. Exit codes: 95 when HEAD violates correctness, 94 when failures or a count rose,
 96 when the results have nothing in common, one is unfinished, or HEAD lacks a count or a verdict on correctness; otherwise 0.
 Scenarios of Windtunnel's built-in cluster may be missing from HEAD altogether, if the results share another scenario or benchmark.
 

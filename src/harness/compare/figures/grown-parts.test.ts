@@ -63,13 +63,13 @@ test('many more failures open the comparison, also where no threshold forbids th
   const text = (base: Run, head: Run) =>
     renderComparison(comparisonSchema.parse(compareRuns(base, head)), { colour: false, width: 140 });
   expect(text(failing(0), failing(320))).toContain(
-    '! many more requests fail; failures are only reported (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
+    '! more requests fail, which faults or chance may explain (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
   );
   expect(text(failing(0), failing(320, SLOW))).toMatch(
-    /! many more requests fail; up to 1[01] times slower; both are only reported/,
+    /! more requests fail, .*; up to 1[01] times slower, which is only reported/,
   );
-  expect(text(failing(400), failing(600))).toContain('! many more');
-  expect(renderComparisonMarkdown(compareRuns(failing(0), failing(20)))).toMatch(/^\*\*Windtunnel ⚠️ many more/);
+  expect(text(failing(400), failing(600))).toContain('! more requests fail');
+  expect(renderComparisonMarkdown(compareRuns(failing(0), failing(20)))).toMatch(/^\*\*Windtunnel ⚠️ more requests fail/);
   for (const [base, head] of [
     [0, 5],
     [300, 320],

@@ -1,4 +1,4 @@
-// Compares two results. Differences in time are only reported. Only wrong responses and exact counts, such as messages, can fail the comparison.
+// Compares two results. Differences in time are only reported. Wrong responses, failed requests and counts can fail the comparison.
 
 import { formatPercent } from '../../../runtime/numbers.ts';
 import { findCrowding, findSurveyCrowding } from '../../observe/findings/usage.ts';
@@ -8,6 +8,7 @@ import {
   type CorrectnessComparison,
   type Measurement,
 } from '../../result/documents/comparison.ts';
+import type { Question } from '../../result/parts/questions.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import {
   type ComparedSide,
@@ -46,6 +47,7 @@ import { acceptSkipped, type ComparisonScope } from './scope.ts';
 import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
 import { withoutStoredTokens } from './stored-tokens.ts';
+import { alignUrls } from './align-urls.ts';
 import { alignRoutes } from './align-routes.ts';
 
 export function describeNoise(factor: number): string {
@@ -61,7 +63,8 @@ const MIN_GROWTH = 1.5;
 /** Compares two runs, or all runs of two commits. They must come from `readRun`, which refuses other schemas. */
 export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSide, scope: ComparisonScope = {}): Comparison {
   const [base, head] = [toSide(before), toSide(after)];
-  const [scenarios, benchmarks] = [pairScenarios(base, head), pairMicrobenchmarks(base, head)];
+  const scenarios = pairScenarios(base, head).map(withAlignedUrls);
+  const benchmarks = pairMicrobenchmarks(base, head);
   const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(scope.filter ?? '');
   const chosen = [...scenarios, ...benchmarks].filter(isChosen);
   const common = chosen.filter((each) => each.base !== undefined && each.head !== undefined);
@@ -72,9 +75,11 @@ export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSid
     return skipsReference && own === undefined && ofBase.length > 0 && ofBase.every(ranOnReference);
   };
   const ask = (pair: Paired<ScenarioResult>) => (isLeftOut(pair) ? askAboutReference(pair.name) : askAboutScenario(pair, head));
+  const { ofRequests, ...figures } = compareFigures(scenarios.filter(isChosen), benchmarks.filter(isChosen));
   const questions = [
     ...[base, head].flatMap(askAboutResults),
     ...scenarios.map((each) => (isChosen(each) ? ask(each) : askAboutFiltered(each.name))),
+    ...ofRequests,
     ...benchmarks.flatMap((each) => (isChosen(each) ? askAboutBenchmark(each, head) : askAboutFiltered(each.name))),
   ];
   const [baseRun = base.runs[0], ...moreOfBase] = new Set(common.flatMap((each) => each.base?.run ?? []));
@@ -89,10 +94,16 @@ export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSid
       differences: environmentDifferences(baseRun.environment, headRun.environment),
       onTimes: [describeNoise(chooseFactor(baseRun, headRun)), ...describeCrowding(scenarios.filter(isChosen))].join(' '),
       ...(machine !== undefined && { machine }),
-      ...compareFigures(scenarios.filter(isChosen), benchmarks.filter(isChosen)),
+      ...figures,
     },
     acceptSkipped(questions, scope.skip),
   );
+}
+
+function withAlignedUrls(pair: Paired<ScenarioResult>): Paired<ScenarioResult> {
+  if (pair.base === undefined || pair.head === undefined) return pair;
+  const { run, ...base } = pair.base;
+  return { ...pair, base: { ...alignUrls(base, pair.head), run } };
 }
 
 function describeCrowding(pairs: readonly Paired<ScenarioResult>[]): string[] {
@@ -139,7 +150,7 @@ type ComparedFigures = Omit<Comparison, 'schema' | 'schemaVersion' | 'base' | 'h
 function compareFigures(
   ofScenarios: readonly Paired<ScenarioResult>[],
   ofMicro: readonly Paired<Microbenchmark>[],
-): ComparedFigures {
+): ComparedFigures & { readonly ofRequests: readonly Question[] } {
   const [scenarios, micro] = [splitPairs(ofScenarios), splitPairs(ofMicro)];
   const drift = driftOf(micro.both.flatMap(compareMicrobenchmark));
   const ofBenchmarks = micro.both.flatMap((both) => judgeBenchmark(both, drift));
@@ -166,6 +177,7 @@ function compareFigures(
   const survey = compared.flatMap((each) => each.survey);
   const newFindings = alike.flatMap(newFindingsOf);
   return {
+    ofRequests: compared.flatMap(({ questions }) => questions),
     ...(drift !== undefined && { drift }),
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],

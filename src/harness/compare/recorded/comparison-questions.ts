@@ -102,7 +102,7 @@ export function askAboutScenario({ name, base, head }: Paired<ScenarioResult>, s
       topic: UNCHECKED_TOPIC,
       name,
       answer: 'outside the scope',
-      reason: 'the figures of requests are shown, but cannot fail the comparison',
+      reason: 'it checks no correctness',
     };
   if (head === undefined) return answerMissing(asked, base?.run, side, RECORD_AGAIN);
   if (after === 'valid') return { ...asked, answer: 'held' };

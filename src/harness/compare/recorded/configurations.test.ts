@@ -44,9 +44,24 @@ test.each([
   ['expected status of each load: not set in BASE, [302] in HEAD', withUrls({}, { expectStatus: [302] })],
   ['following of redirects of each load: not set in BASE, on in HEAD', withUrls({}, { followRedirects: true })],
   ['only HEAD has the load on GET /c', withUrls({}, {}, {}, ['/a', '/b', '/c'])],
-  ['URL of the load on GET /b: "/b" in BASE, "/c" in HEAD', withUrls({}, {}, {}, ['/a', '/c'])],
+  ['only HEAD has the load on GET /c; only BASE has the load on GET /b', withUrls({}, {}, {}, ['/a', '/c'])],
 ])('a difference reads: %s', (words, head) => {
   expect(compareRuns(withUrls(), head).measurements[0]?.reason).toBe(`another configuration: ${words}`);
+});
+
+test('URLs are paired by their routes, whatever their order', () => {
+  const record = (urls) => {
+    const run = withUrls({}, {}, {}, urls);
+    const counted = (url, at) => ({ load: `url${at + 1}`, name: 'GET', count: 90, failed: url === '/b' ? 90 : 0, timed: 0 });
+    Object.assign(run.scenarios[0], { requests: urls.map(counted), statistics: [] });
+    return run;
+  };
+  const { requests, exit } = compareRuns(record(['/a', '/b']), record(['/b', '/a']));
+  expect(requests.map(({ label, base, head }) => [label, base, head])).toEqual([
+    ['GET /a', 0, 0],
+    ['GET /b', 100, 100],
+  ]);
+  expect(exit.code).toBe(0);
 });
 
 test('a survey is named, and not the settings that follow from it', () => {

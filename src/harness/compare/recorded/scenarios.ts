@@ -3,6 +3,7 @@
 import type { Comparison, Measurement, Quantity, RequestComparison } from '../../result/documents/comparison.ts';
 import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
 import { PERCENTILES } from '../../result/parts/latency.ts';
+import type { Question } from '../../result/parts/questions.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
 import { explainLinkedSide, isDespiteLinks } from './across-links.ts';
@@ -14,6 +15,7 @@ import { compareRequestCounts, failsMuchMore } from '../figures/request-counts.t
 import { mergeTimes } from '../figures/request-rows.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 import { alignRoutes } from './align-routes.ts';
+import { askAboutRequests } from './request-questions.ts';
 
 export const SUCCESSES = 'successes';
 
@@ -29,6 +31,8 @@ export interface SingleFigure {
 export interface ScenarioComparison {
   readonly measurements: readonly Measurement[];
   readonly requests: readonly RequestComparison[];
+  /** Whether the failures and counts of `requests` have held. */
+  readonly questions: readonly Question[];
   /** Whether calls changed, and a request that may have made them has no count of its own in both results. */
   readonly hasUncounted: boolean;
   /** Rows that only one result has, such as 'shop GET /cart'. */
@@ -52,7 +56,7 @@ export function compareScenario(
   const rows = [...before].flatMap(([id, row]) => {
     const other = after.get(id);
     if (other === undefined) return [];
-    return [{ row, times: responseTimes(base.name, row, other), counts: compareRequestCounts(base.name, row, other) }];
+    return [{ row, other, times: responseTimes(base.name, row, other), counts: compareRequestCounts(base.name, row, other) }];
   });
   const requests = rows.flatMap(({ counts }) => counts);
   const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
@@ -76,6 +80,10 @@ export function compareScenario(
       ...pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, dependsOnLinks)),
     ],
     requests,
+    questions: askAboutRequests(
+      rows.map(({ row, other, counts }) => ({ base: row, head: other, counts })),
+      { differences: describeDifferences(base, head), seeksKnee: head.saturation !== undefined },
+    ),
     hasUncounted:
       requests.some(({ causes }) => causes !== undefined) &&
       rows.some(

@@ -3,6 +3,8 @@
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
 import { COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
+import { REQUEST_TOPIC } from '../../../compare/recorded/request-questions.ts';
+import type { Question } from '../../../result/parts/questions.ts';
 import { describeComparisonCoverage } from '../comparison/comparison-coverage.ts';
 import { describeGaps, listFailures, listRemedies, outcomeBlock } from '../comparison/answers.ts';
 import {
@@ -86,7 +88,14 @@ function summary(comparison: Comparison, largest: Change | undefined, ofRequests
   const { ofCounts = [], others = [] } = Object.groupBy(listFailures(questions), ({ topic }) =>
     topic === COUNT_TOPIC ? 'ofCounts' : 'others',
   );
-  const reasons = [...others.map(({ reason }) => quote(reason)), ...describeGaps(questions), ...listRemedies(questions)];
+  // A sentence that names the queries says more than the reason does, and Markdown has the table of changes.
+  const isExplained = ({ topic, figure }: Question): boolean =>
+    topic === REQUEST_TOPIC && explained.some(({ quantity }) => quantity === figure);
+  const reasons = [
+    ...others.filter((each) => !isExplained(each)).map(({ reason }) => quote(reason)),
+    ...describeGaps(questions),
+    ...listRemedies(questions),
+  ];
   const toItems = (texts: readonly Phrase[]) => texts.map((text) => ({ text }));
   return [
     outcomeBlock(openingOf([comparison])),

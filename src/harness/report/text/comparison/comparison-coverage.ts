@@ -9,13 +9,22 @@ import {
   TIMED_TOPIC,
   UNCHECKED_TOPIC,
 } from '../../../compare/recorded/comparison-questions.ts';
+import { REQUEST_TOPIC } from '../../../compare/recorded/request-questions.ts';
 import type { Comparison } from '../../../result/documents/comparison.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
 import { sum } from '../../../../runtime/sum.ts';
 
 /** Topics that have a sentence of their own. Timed benchmarks are among the timings. */
-const DESCRIBED_TOPICS = new Set(['result', CHECKED_TOPIC, FILTERED_TOPIC, REFERENCE_TOPIC, TIMED_TOPIC, UNCHECKED_TOPIC]);
+const DESCRIBED_TOPICS = new Set([
+  'result',
+  CHECKED_TOPIC,
+  FILTERED_TOPIC,
+  REFERENCE_TOPIC,
+  REQUEST_TOPIC,
+  TIMED_TOPIC,
+  UNCHECKED_TOPIC,
+]);
 
 export function describeComparisonCoverage(comparisons: readonly Comparison[]): string {
   const all = comparisons.flatMap(({ questions = [] }) => questions);

@@ -71,7 +71,7 @@ export function verdictCounts(measurements: readonly Pick<Measurement, 'verdict'
 }
 
 /**
- * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
+ * Returns the first line of a comparison. Times, and failures under faults, never change the exit code. Still, the line gets no ✓ if there is a
  * large slowdown or many more failures.
  */
 export function openingOf(comparisons: readonly Comparison[]): Opening {
@@ -89,8 +89,8 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find((each) => looksMuchSlower(each) || (looksDifferent(each) && worseningOf(each) > 1));
   if (moreFailures.length > 0) {
-    const and = slower === undefined ? 'failures are only reported' : `${timesSlower(slower)}; both are only reported`;
-    return { symbol: '!', mood: 'bad', words: `many more requests fail; ${and}` };
+    const and = slower === undefined ? '' : `; ${timesSlower(slower)}, which is only reported`;
+    return { symbol: '!', mood: 'bad', words: `more requests fail, which faults or chance may explain${and}` };
   }
   const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
   const moved = comparisons

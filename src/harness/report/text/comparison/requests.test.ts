@@ -70,18 +70,40 @@ function runWith({ ms = 10, failed = 0, queries = 1, bytes = 2_048, day = 10 } =
 }
 
 test.each([
-  [{}, '✓ no regression found'],
-  [{ ms: 150 }, '`GET /orders` p50: 10.0ms → 150ms (x15)'],
-  [{ ms: 150, queries: 21 }, '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT items`'],
-  [{ queries: 2 }, '✓ no regression found (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
-  [{ bytes: 20_480 }, '! larger response; this is only reported'],
-  [{ failed: 100 }, '`GET /orders` failures: 0% → 25.0%'],
-])('compare begins with the change %j', (change, words) => {
+  [{}, 0, '✓ no regression found'],
+  [{ ms: 150 }, 0, '`GET /orders` p50: 10.0ms → 150ms (x15)'],
+  [{ ms: 150, queries: 21 }, 94, '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT items`'],
+  [{ queries: 2 }, 0, '✓ no regression found (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
+  [{ bytes: 20_480 }, 94, 'shop GET /orders: the response bytes of a request rose from 2,048 to 20,480'],
+  [{ failed: 100 }, 94, 'shop GET /orders: failures rose from 0% to 25.0%'],
+  [{ failed: 5 }, 0, '`GET /orders` failures: 0% → 1.'],
+])('compare begins with the change %j', (change, code, words) => {
   const comparison = comparisonSchema.parse(compareRuns(runWith(), runWith(change)));
   const text = renderComparison(comparison, { ...TERMINAL, all: true });
   expect(text.split('\n\n')[1]).toContain(words);
   expect(text).not.toMatch(/default|function|baseline| faster$/m);
-  expect(comparison.exit.code).toBe(0);
+  expect(comparison.exit.code).toBe(code);
+});
+
+test.each([
+  [{ failed: 100 }, 96],
+  [{ failed: 400 }, 94],
+  [{ bytes: 20_480 }, 96],
+  [{ queries: 21 }, 94],
+])('under another load, the change %j gives %i', (change, code) => {
+  const head = runWith(change);
+  head.scenarios[0].configuration = { ...head.scenarios[0].configuration, totalDurationMs: 1 };
+  expect(compareRuns(runWith(), head).exit.code).toBe(code);
+});
+
+test.each([
+  ['fault', 0],
+  ['after', 94],
+])('more failures in the phase %s give %i', (phase, code) => {
+  const head = runWith({ failed: 100 });
+  const { steps } = head.scenarios[0];
+  steps.push({ ...steps[1], outcome: 'fail', phase, count: 100 });
+  expect(compareRuns(runWith(), head).exit.code).toBe(code);
 });
 
 test('requests that were never alone are compared by the mean of all calls', () => {
@@ -91,6 +113,7 @@ test('requests that were never alone are compared by the mean of all calls', () 
     Object.assign(run.scenarios[0]?.calls as object, { routes: [], byName });
     return run;
   };
+  expect(compareRuns(overlapping(400), overlapping(8_400)).exit.code).toBe(94);
   expect(renderComparison(compareRuns(overlapping(400), overlapping(8_400)), TERMINAL)).toMatch(
     /`requests`: 0.5 → 10.5 queries on average, of which 10.5 are `SELECT items`.*\n.*never alone/,
   );
