@@ -1,7 +1,7 @@
 // Real nodes that have forgotten the beginning of their log. A node that was away, or lost its
 // database, gets the database of another node.
 
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -128,6 +128,33 @@ test('the log stays short; a node that was away, and one that lost its database,
   for (const name of readdirSync(join(folder, 'n2'))) if (name.startsWith('store')) rmSync(join(folder, 'n2', name));
   await start(ids, 'n2');
   await vi.waitFor(() => expect(said('n2', 'snapshot-installed')).toHaveLength(1), PATIENCE);
+  await expectEqualDatabases(ids);
+});
+
+test('a follower that starts from an older copy of its folder catches up', async () => {
+  log = DEFAULT_LOG;
+  const ids = ['n1', 'n2', 'n3'];
+  await Promise.all(ids.map((id) => start(ids, id)));
+  await connect(ids);
+  const insert = (key: number) => client.execute('insert into t values (?, 1)', [key]);
+  const { nodeId: leader } = await insert(0);
+  const [follower = '', other = ''] = ids.filter((id) => id !== leader);
+  await stop(follower);
+  cpSync(join(folder, follower), join(folder, 'copy'), { recursive: true });
+  await start(ids, follower);
+  // Without the other follower, this one must acknowledge each write.
+  await stop(other);
+  for (let key = 1; key < 63; key++) await insert(key);
+  await start(ids, other);
+  await insert(63);
+  await stop(follower);
+  rmSync(join(folder, follower), { recursive: true });
+  cpSync(join(folder, 'copy'), join(folder, follower), { recursive: true });
+  await start(ids, follower);
+  const endpoints = [`127.0.0.1:${running.get(follower)?.grpcPort}`];
+  const reader = await createClient({ endpoints, reads: 'any', timeoutMs: 30_000, connectTimeoutMs: 30_000 }).connect();
+  await vi.waitFor(async () => expect((await reader.execute('select 1')).nodeId).toBe(follower), PATIENCE);
+  await reader.disconnect();
   await expectEqualDatabases(ids);
 });
 

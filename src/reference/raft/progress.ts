@@ -14,7 +14,7 @@ import { RingQueue } from '../../runtime/ring-queue.ts';
  *
  * Invariants:
  * 1. matchIndex < nextIndex, and matchIndex never decreases.
- * 2. The follower's disk holds the leader's log up to matchIndex.
+ * 2. The follower's disk holds the leader's log up to matchIndex. If the disk was replaced, so is this record; see recovery.ts.
  * 3. The log has the entry before nextIndex, or begins after it.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
@@ -32,6 +32,8 @@ export class Progress {
   answeredRound = 0;
   /** Answers to earlier broadcasts don't count, because the follower joined later. */
   sinceRound = 0;
+  /** The leader's latest broadcast when it last learned of a new disk or a higher match index. */
+  learnedRound = 0;
   /** How far the follower's state machine was at its last answer. */
   appliedIndex = 0;
   /** The leader's tick at the last answer. */

@@ -259,6 +259,36 @@ describe('the leader of a node that recovers', () => {
     answer(node, 'b', 2, 0);
     expect(node.followers.get('b')).toMatchObject({ matchIndex: 0 });
   });
+
+  test.each([
+    ['of the same disk', undefined],
+    ['from before a lost disk', RECOVERED],
+  ])('sends the entries again to a follower that starts from an older copy %s', (_, recovery) => {
+    const node = leader(['a', 'b', 'c']);
+    const reject = (round: number) =>
+      receive(node, {
+        type: 'append-response',
+        from: 'b',
+        term: 1,
+        accepted: false,
+        rejectedIndex: 2,
+        hintIndex: 1,
+        hintTerm: 1,
+        round,
+      });
+    propose(node, 1);
+    const before = roundOf(heartbeat(node));
+    answer(node, 'b', 2, before, recovery);
+    // This rejection may have been overtaken by the acknowledgement.
+    expect(reject(before)).toEqual([]);
+    expect(node.followers.get('b')).toMatchObject({ matchIndex: 2 });
+
+    const effects = reject(roundOf(heartbeat(node)));
+    expect(effects).toContainEqual({ type: 'refused', from: 'b', reason: expect.stringContaining('older copy') as string });
+    expect(toB(sent(effects))).toMatchObject({ previousIndex: 1, entries: [{ index: 2 }] });
+    answer(node, 'b', 2, before);
+    expect(node.followers.get('b')).toMatchObject({ matchIndex: 0 });
+  });
 });
 
 function sequenceOf(effects: readonly Effect[]): number {

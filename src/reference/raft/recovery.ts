@@ -59,15 +59,26 @@ type AppendResponse = Extract<Message, { type: 'append-response' }>;
 /**
  * What the leader knows about the follower that answered. Undefined if the answer comes from a disk
  * that was lost since, or from a removed node. At the first answer after a loss, the leader forgets
- * earlier acknowledgements and asks all nodes to confirm that it leads.
+ * earlier acknowledgements and asks all nodes to confirm that it leads. The leader also forgets them
+ * if the follower has gone back to an older copy of its disk, so that it is sent the entries again.
  */
-export function progressOf(state: State, leader: Leader, { from, recovery, round }: AppendResponse): Progress | undefined {
+export function progressOf(state: State, leader: Leader, message: AppendResponse): Progress | undefined {
+  const { from, recovery, round } = message;
   const progress = leader.followers.get(from);
   if (progress === undefined || round < progress.sinceRound) return undefined;
   const incarnation = recovery?.incarnation ?? 0;
-  if (incarnation < progress.incarnation) return undefined;
-  if (incarnation > progress.incarnation) {
+  const wentBack = hasGoneBack(progress, message);
+  if (incarnation < progress.incarnation && !wentBack) return undefined;
+  if (incarnation > progress.incarnation || wentBack) {
     const anew = new Progress(state.log.lastIndex + 1, state.settings.maxInflightMessages, state.nowTick, incarnation);
+    anew.learnedRound = leader.round;
+    if (wentBack) {
+      anew.sinceRound = round;
+      state.refuse(
+        message,
+        `${from} has lost data that it had acknowledged, perhaps to an older copy of its folder; it gets the entries again`,
+      );
+    }
     leader.followers.set(from, anew);
     if (recovery?.over === false) {
       broadcastHeartbeat(state, leader);
@@ -79,6 +90,17 @@ export function progressOf(state: State, leader: Leader, { from, recovery, round
   // Answers may overtake one another, so a late one does not restart the recovery.
   if (recovery?.over !== false) progress.recovery = undefined;
   return progress;
+}
+
+/**
+ * Whether an answer denies what the follower reported earlier: it names a former disk, or lacks an acknowledged entry. An answer
+ * that was overtaken looks the same, so this counts only answers to broadcasts that began after the report had arrived.
+ */
+function hasGoneBack(progress: Progress, message: AppendResponse): boolean {
+  if (message.round <= progress.learnedRound) return false;
+  const incarnation = message.recovery?.incarnation ?? 0;
+  if (incarnation !== progress.incarnation) return incarnation < progress.incarnation;
+  return !message.accepted && progress.matchIndex > 0 && message.rejectedIndex <= progress.matchIndex;
 }
 
 /** Must come before the node has sent anything. */

@@ -68,7 +68,7 @@ export function onAppendResponse(state: State, leader: Leader, progress: Progres
   progress.heardTick = state.nowTick;
   progress.answeredRound = Math.max(progress.answeredRound, message.round);
   if (message.accepted) {
-    progress.accepted(message.matchIndex);
+    if (progress.accepted(message.matchIndex)) progress.learnedRound = leader.round;
     progress.appliedIndex = message.appliedIndex ?? 0;
   } else {
     const agreeIndex = state.log.lastIndexUpToTerm(message.hintIndex, message.hintTerm);
