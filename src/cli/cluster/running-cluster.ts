@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { type AccessFiles, readAccess } from '../../reference/rpc/access-files.ts';
 import { type Invocation, type OptionSpec, text, type TextSpec } from '../command.ts';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 
 /** File in the data folder in which `cluster up` records the addresses. */
@@ -56,5 +57,10 @@ async function runningCluster(data: string): Promise<RunningCluster> {
       `no cluster is running here (${path} is missing); start one with 'npx --no-install windtunnel cluster up', or name one with --data or --endpoints`,
     );
   }
-  return JSON.parse(file) as RunningCluster;
+  const cluster = jsonObjectIn(file);
+  if (!Array.isArray(cluster?.['nodes']))
+    throw new UsageError(
+      `${path} is damaged: start the cluster again, which writes that file, or name its nodes with --endpoints`,
+    );
+  return cluster as unknown as RunningCluster;
 }

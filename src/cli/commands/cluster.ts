@@ -1,6 +1,7 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../runtime/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -207,7 +208,9 @@ async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
     await writeWhole(path, (file) => file.writeFile(JSON.stringify({ nodes })));
     return true;
   }
-  const size = (JSON.parse(before) as { nodes: number }).nodes;
+  const size = jsonObjectIn(before)?.['nodes'];
+  if (typeof size !== 'number')
+    throw new UsageError(`${path} is damaged: delete that file, and start the cluster with the same --nodes as before`);
   if (size !== nodes) {
     throw new UsageError(
       `${data} holds the data of a cluster of ${size} nodes, not ${nodes}; use --nodes ${size}, or another --data folder`,

@@ -23,12 +23,18 @@ export class DataFolderError extends ExpectedError {
     | 'not-ours'
     | 'in-use'
     | 'damaged-identity'
+    | 'damaged-record'
     | 'not-lost'
     | 'unusable';
   constructor(code: DataFolderError['code'], message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
   }
+}
+
+/** A small file of a data folder cannot be understood. */
+export function damagedRecord(file: string, remedy: string): DataFolderError {
+  return new DataFolderError('damaged-record', `${file} is damaged, or was not written by windtunnel. ${remedy}`);
 }
 
 export interface DataFolder {
@@ -109,7 +115,10 @@ async function checkIdentity(folder: string, clusterId: string, nodeId: string):
   }
   const identity = parseIdentity(text);
   if (identity === undefined)
-    throw new DataFolderError('damaged-identity', `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}`);
+    throw new DataFolderError(
+      'damaged-identity',
+      `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}. Restore that file from a backup, or delete the node's whole folder while the other nodes run.`,
+    );
   if (identity.format !== FORMAT && identity.format !== FORMAT_WITH_FIRST_RULES)
     throw new DataFolderError(
       'damaged-identity',

@@ -36,6 +36,6 @@ test.each(['', 'null', '{"incarnation":5}', '{"incarnation":"5","over":true}'])(
   'a record %j is damage, not a guess',
   async (text) => {
     writeFileSync(join(folder, 'recovery.json'), text);
-    await expect(open()).rejects.toMatchObject({ code: 'damaged-identity' });
+    await expect(open()).rejects.toMatchObject({ code: 'damaged-record' });
   },
 );

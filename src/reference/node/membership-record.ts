@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { jsonObjectIn } from '../../runtime/attempt.ts';
 import type { Recovery } from '../raft/protocol.ts';
 import type { Stage } from '../rpc/peer-wire.ts';
-import { DataFolderError, writeDurably } from './data-folder.ts';
+import { damagedRecord, writeDurably } from './data-folder.ts';
 
 const READY_FILE = 'ready.json';
 const RECOVERY_FILE = 'recovery.json';
@@ -79,6 +79,9 @@ function parseRecovery(file: string, text: string | undefined): Recovery | undef
   const { incarnation, over } = jsonObjectIn(text) ?? {};
   // Refuse a damaged record instead of guessing, or a node that is still recovering might vote.
   if (!Number.isSafeInteger(incarnation) || typeof over !== 'boolean')
-    throw new DataFolderError('damaged-identity', `${file} is damaged, or was not written by windtunnel: ${text.slice(0, 100)}`);
+    throw damagedRecord(
+      file,
+      "Delete the node's whole folder while the other nodes run. The node then fetches everything from them.",
+    );
   return { incarnation: incarnation as number, over };
 }

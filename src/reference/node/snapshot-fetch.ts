@@ -3,12 +3,17 @@
 // transfer that breaks leaves nothing behind. Consensus keeps saying that it needs a snapshot, so
 // the next transfer starts from the beginning.
 
+import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { peek } from '../../runtime/peek.ts';
 import type { Random } from '../../runtime/random.ts';
+import { decodeConfiguration } from '../raft/configuration.ts';
 import type { NodeId, Snapshot } from '../raft/protocol.ts';
 import type { SnapshotHead, SnapshotMessage } from '../rpc/snapshot-wire.ts';
+import { damagedRecord } from './data-folder.ts';
 import type { LogFile } from './log-files.ts';
 import type { RecordFiles } from './membership-record.ts';
 import { checksumOf, type SnapshotFiles } from './snapshot-files.ts';
@@ -58,6 +63,26 @@ const WINDOW = 8;
 const REPEAT_MS = 500;
 const GIVE_UP_MS = 10_000;
 const RECORD = 'snapshot.json';
+const NOTHING_KEPT = 'null\n';
+
+/** Rejects with DataFolderError if the record is damaged. */
+async function readKept(record: RecordFiles): Promise<Kept | undefined> {
+  const text = await record.read(RECORD);
+  if (text === undefined || text === NOTHING_KEPT) return undefined;
+  const kept = jsonObjectIn(text);
+  if (isKept(kept)) return kept;
+  throw damagedRecord(
+    join(record.path, RECORD),
+    'Delete that file and start the node again. If it needs a snapshot, it then fetches one from another node.',
+  );
+}
+
+function isKept(value: unknown): value is Kept {
+  const base = peek(value, 'base');
+  const numbers = [peek(value, 'term'), peek(base, 'index'), peek(base, 'term')];
+  const configuration = decodeConfiguration(Buffer.from(JSON.stringify(peek(base, 'configuration') ?? null)));
+  return typeof peek(value, 'name') === 'string' && numbers.every(Number.isSafeInteger) && configuration !== undefined;
+}
 
 export class SnapshotFetch {
   readonly #options: SnapshotFetchOptions;
@@ -82,7 +107,7 @@ export class SnapshotFetch {
    */
   async start(): Promise<void> {
     const { files, record, onReceived } = this.#options;
-    const kept = JSON.parse((await record.read(RECORD)) ?? 'null') as Kept | null;
+    const kept = await readKept(record);
     for (const { name } of await files.folder.list()) {
       if (name === kept?.name) this.#kept = kept;
       else await files.folder.remove(name);
@@ -220,7 +245,7 @@ export class SnapshotFetch {
   }
 
   async #forget(): Promise<void> {
-    await this.#options.record.write(RECORD, 'null\n');
+    await this.#options.record.write(RECORD, NOTHING_KEPT);
     this.#kept = undefined;
   }
 

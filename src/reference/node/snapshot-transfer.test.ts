@@ -104,6 +104,16 @@ function pair() {
 
 const chunksOf = (sent: readonly SnapshotMessage[]) => sent.filter(({ type }) => type === 'chunk').length;
 
+test.each(['', '{"base":{"ind', '{}', '{"name":"received-1-1","term":5,"base":{"index":70,"term":3}}'])(
+  'the damaged record %j is named with the remedy',
+  async (text) => {
+    const taker = fetch(undefined, new Map([['snapshot.json', text]]));
+    await expect(taker.fetch.start()).rejects.toThrow(
+      'b/snapshot.json is damaged, or was not written by windtunnel. Delete that file',
+    );
+  },
+);
+
 describe('a snapshot', () => {
   test('arrives piece by piece, a few at a time, and waits to be installed', async () => {
     const { giver, taker } = pair();

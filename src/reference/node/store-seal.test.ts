@@ -47,3 +47,14 @@ test('a condemned store has the problem that it was condemned for', async () => 
   await condemnStore(path, 'it differed');
   expect(await problemOfStore(path, 7)).toBe('it differed');
 });
+
+test.each(['', '{"appliedIndex":7,"chec', 'null', '7', '{}', '{"appliedIndex":7}'])(
+  'the damaged seal %j is named with the remedy',
+  async (text) => {
+    const seal = join(folder, 'store-seal.json');
+    writeFileSync(seal, text);
+    await expect(problemOfStore(path, 7)).rejects.toThrow(
+      `${seal} is damaged, or was not written by windtunnel. Delete that file`,
+    );
+  },
+);

@@ -6,7 +6,8 @@ import { createReadStream } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { writeDurably } from './data-folder.ts';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
+import { damagedRecord, writeDurably } from './data-folder.ts';
 
 const SEAL = 'store-seal.json';
 
@@ -55,8 +56,16 @@ export async function contradictionOf(path: string): Promise<number> {
 }
 
 async function sealOf(path: string): Promise<Seal | undefined> {
-  const text = await readFile(join(dirname(path), SEAL), 'utf8').catch(() => undefined);
-  return text === undefined ? undefined : (JSON.parse(text) as Seal);
+  const file = join(dirname(path), SEAL);
+  const text = await readFile(file, 'utf8').catch(() => undefined);
+  if (text === undefined) return undefined;
+  const { appliedIndex, checksum, problem, contradictedAt = 0 } = jsonObjectIn(text) ?? {};
+  if (typeof problem === 'string' && typeof contradictedAt === 'number') return { problem, contradictedAt };
+  if (typeof appliedIndex === 'number' && typeof checksum === 'number') return { appliedIndex, checksum };
+  throw damagedRecord(
+    file,
+    'Delete that file and start the node again. It then uses its database without checking it, as after a crash.',
+  );
 }
 
 /** Includes the write-ahead log, which stays if a reader closed the database last. */
