@@ -1,6 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { AssertionError, known } from '../../runtime/assert.ts';
+import { Random } from '../../runtime/random.ts';
 import { settle, VirtualClock } from '../../runtime/virtual-clock.ts';
+import { retry } from '../retry/retry-policy.ts';
 import { CircuitBreaker } from './circuit-breaker.ts';
 import { BreakerOpenError, CallTimeoutError } from './errors.ts';
 import type { BreakerOptions } from './options.ts';
@@ -83,6 +85,33 @@ describe('cancellation', () => {
     expect(breaker.state).toMatchObject({ consecutiveFailures: 0 });
     expect(breaker.statistics).toMatchObject({ ignored: 1, failed: 0, inFlight: 0 });
     expect(clock.pendingTimers).toBe(0);
+  });
+
+  describe.each([{}, { callTimeoutMs: 5_000 }])("with %o, the caller's timeout", (options) => {
+    test.each([
+      ['obeys its signal', rejectsOnAbort],
+      ['ignores its signal', () => new Promise(() => {})],
+    ])('counts once for a call that %s, and opens the breaker', async (_, call) => {
+      const { clock, breaker } = makeBreaker(options);
+      const limits = { attempts: 1, baseMs: 1, capMs: 1, random: new Random(1), clock, deadlineMs: 100 };
+      for (const state of ['closed', 'closed', 'open']) {
+        const failed = retry(({ signal }) => breaker.execute(call, { signal }), limits).catch((error: unknown) => error);
+        await clock.advanceAsync(100);
+        expect(await failed).toMatchObject({ reason: 'deadline' });
+        expect(breaker.state.kind).toBe(state);
+      }
+      await clock.advanceAsync(5_000);
+      expect(breaker.statistics).toMatchObject({ failed: 3, ignored: 0, inFlight: 0 });
+    });
+
+    test('does not count if isFailure says so', async () => {
+      const { breaker } = makeBreaker({ ...options, isFailure: (error) => error === down });
+      const controller = new AbortController();
+      const result = breaker.execute(rejectsOnAbort, { signal: controller.signal });
+      controller.abort(new DOMException('too late', 'TimeoutError'));
+      await expect(result).rejects.toThrow('too late');
+      expect(breaker.statistics).toMatchObject({ failed: 0, ignored: 1, inFlight: 0 });
+    });
   });
 
   test('leaves no listener on the signal', async () => {

@@ -1,13 +1,13 @@
 import { onAbort } from '../../runtime/abort.ts';
-import { unreachable } from '../../runtime/assert.ts';
-import { BreakerOpenError, CallTimeoutError } from './errors.ts';
+import { known, unreachable } from '../../runtime/assert.ts';
+import { BreakerOpenError, CallTimeoutError, isTimeout } from './errors.ts';
 import { BreakerMachine, REFUSED } from './machine.ts';
 import { breakerSettings } from './options.ts';
 import type { BreakerOptions, BreakerSettings } from './options.ts';
 import { Permit } from './permit.ts';
 import type { BreakerState, BreakerStatistics } from './state.ts';
 
-export * from './errors.ts';
+export { BreakerOpenError, CallTimeoutError } from './errors.ts';
 export type { BreakerOptions, FailureRateOptions } from './options.ts';
 export type { Permit } from './permit.ts';
 export type { BreakerListener, BreakerState, BreakerStatistics } from './state.ts';
@@ -16,7 +16,11 @@ export type { BreakerListener, BreakerState, BreakerStatistics } from './state.t
 export type GuardedCall<T> = (signal: AbortSignal) => Promise<T>;
 
 export interface ExecuteOptions {
-  /** Passed on to the call. Once the signal is aborted, the breaker does not count the call's error as a failure. */
+  /**
+   * Passed on to the call. If the signal aborts because of a timeout, its reason counts as the call's error. A timeout is an error
+   * whose name ends with 'TimeoutError', as from `AbortSignal.timeout` or a retry policy's deadline. After any other abort, the
+   * call's error does not count.
+   */
   readonly signal?: AbortSignal;
 }
 
@@ -60,14 +64,13 @@ export class CircuitBreaker {
     signal?.throwIfAborted();
     const generation = this.#machine.admit();
     if (generation === REFUSED) throw this.#refusal();
-    const { callTimeoutMs } = this.#settings;
-    if (callTimeoutMs !== undefined) return this.#executeTimed(call, signal, generation, callTimeoutMs);
+    if (signal !== undefined || this.#settings.callTimeoutMs !== undefined) return this.#executeWatched(call, signal, generation);
     let result: T;
     try {
       // Without a caller's signal, make a new one for each call, because a shared signal would accumulate listeners.
-      result = await call(signal ?? new AbortController().signal);
+      result = await call(new AbortController().signal);
     } catch (error) {
-      throw this.#outcomeOf(generation, error, signal);
+      throw this.#outcomeOf(generation, error);
     }
     this.#machine.succeed(generation);
     return result;
@@ -92,36 +95,54 @@ export class CircuitBreaker {
     this.#machine.forceClosed();
   }
 
-  #executeTimed<T>(call: GuardedCall<T>, signal: AbortSignal | undefined, generation: number, timeoutMs: number): Promise<T> {
+  /** Makes a call that a timeout may end: the breaker's own, or the caller's. */
+  #executeWatched<T>(call: GuardedCall<T>, signal: AbortSignal | undefined, generation: number): Promise<T> {
     const machine = this.#machine;
+    const { callTimeoutMs, clock } = this.#settings;
     return new Promise<T>((resolve, reject) => {
-      const controller = new AbortController();
-      const unlisten = signal && onAbort(signal, () => controller.abort(signal.reason));
-      let waiting = true;
-      const stopWaiting = (): boolean => {
-        if (!waiting) return false;
-        waiting = false;
-        cancelTimer();
-        unlisten?.();
+      // Only the breaker's own timeout needs a signal of its own, which is costly.
+      const controller = callTimeoutMs === undefined ? undefined : new AbortController();
+      let isCounted = false;
+      const countsNow = (): boolean => {
+        if (isCounted) return false;
+        isCounted = true;
         return true;
       };
-      const cancelTimer = this.#settings.clock.schedule(timeoutMs, () => {
-        stopWaiting();
-        const error = new CallTimeoutError(timeoutMs);
-        reject(error);
-        machine.timeOut(generation, error);
-        controller.abort(error);
-      });
+      const unlisten =
+        signal &&
+        onAbort(signal, () => {
+          // Count the caller's timeout at once, because a hanging call may ignore its signal and never end.
+          if (isTimeout(signal.reason) && countsNow()) {
+            const outcome = this.#outcomeOf(generation, signal.reason);
+            if (outcome !== signal.reason) reject(outcome);
+          }
+          controller?.abort(signal.reason);
+        });
+      const cancelTimer =
+        callTimeoutMs === undefined
+          ? undefined
+          : clock.schedule(callTimeoutMs, () => {
+              unlisten?.();
+              const error = new CallTimeoutError(callTimeoutMs);
+              reject(error);
+              if (countsNow()) machine.timeOut(generation, error);
+              controller?.abort(error);
+            });
       const onResult = (result: T) => {
-        if (!stopWaiting()) return;
-        machine.succeed(generation);
+        cancelTimer?.();
+        unlisten?.();
+        if (countsNow()) machine.succeed(generation);
         resolve(result);
       };
       const onError = (error: unknown) => {
-        if (!stopWaiting()) return;
-        reject(this.#outcomeOf(generation, error, signal));
+        cancelTimer?.();
+        unlisten?.();
+        if (!countsNow()) return reject(error);
+        if (signal?.aborted !== true) return reject(this.#outcomeOf(generation, error));
+        machine.ignore(generation);
+        reject(error);
       };
-      begin(call, controller.signal).then(onResult, onError);
+      begin(call, controller?.signal ?? known(signal, 'a watched call has a timeout or a signal')).then(onResult, onError);
     });
   }
 
@@ -129,11 +150,7 @@ export class CircuitBreaker {
    * Reports a call's error to the breaker's state machine, and returns the error for the caller. If `isFailure` throws, returns
    * that exception instead.
    */
-  #outcomeOf(generation: number, error: unknown, signal: AbortSignal | undefined): unknown {
-    if (signal?.aborted === true) {
-      this.#machine.ignore(generation);
-      return error;
-    }
+  #outcomeOf(generation: number, error: unknown): unknown {
     try {
       this.#machine.settleError(generation, error);
       return error;
@@ -163,6 +180,10 @@ export class CircuitBreaker {
 }
 
 /** Makes a call. An exception becomes a rejection. */
-async function begin<T>(call: GuardedCall<T>, signal: AbortSignal): Promise<T> {
-  return call(signal);
+function begin<T>(call: GuardedCall<T>, signal: AbortSignal): Promise<T> {
+  try {
+    return Promise.resolve(call(signal));
+  } catch (error) {
+    return Promise.reject(error);
+  }
 }

@@ -24,3 +24,8 @@ export class CallTimeoutError extends Error {
     this.timeoutMs = timeoutMs;
   }
 }
+
+/** Whether the reason of an abort is a timeout. The platform names its error 'TimeoutError', and libraries add a prefix. */
+export function isTimeout(reason: unknown): boolean {
+  return reason instanceof Error && reason.name.endsWith('TimeoutError');
+}

@@ -36,7 +36,7 @@ export interface BreakerOptions {
   readonly callTimeoutMs?: number;
   /**
    * Whether an error is the service's failure. Others, such as bad requests, do not count at all. A
-   * CallTimeoutError always counts. Default: every error is a failure.
+   * CallTimeoutError always counts. If the caller's signal times out, this gets the signal's reason. Default: every error is a failure.
    */
   readonly isFailure?: (error: unknown) => boolean;
   readonly listener?: BreakerListener;

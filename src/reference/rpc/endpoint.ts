@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { BreakerOpenError } from '../breaker/errors.ts';
+import { BreakerOpenError, isTimeout } from '../breaker/errors.ts';
 import { CircuitBreaker } from '../breaker/circuit-breaker.ts';
 import type { Lease } from '../pool/lease.ts';
 import { Pool } from '../pool/pool.ts';
@@ -43,7 +43,7 @@ export class Endpoint {
       failureThreshold: 5,
       resetTimeoutMs: 250,
       maxResetTimeoutMs: 2_000,
-      isFailure: (error) => error instanceof RpcError && error.endpointFault,
+      isFailure: (error) => (error instanceof RpcError ? error.endpointFault : isTimeout(error)),
       ...(meter && { listener: meter.breakerListener }),
       clock,
     });
