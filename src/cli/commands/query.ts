@@ -40,7 +40,8 @@ Examples:
     const cluster = await clusterOf(invocation);
     // The client tries the nodes in turn, so divide the timeout among them.
     const connectTimeoutMs = Math.max(MIN_CONNECT_MS, timeoutMs / cluster.endpoints.length);
-    const client = await createClient({ ...cluster, timeoutMs, connectTimeoutMs }).connect();
+    // A node has just accepted the connection, so a long wait means a slow statement. Trying it on other nodes would waste its time.
+    const client = await createClient({ ...cluster, timeoutMs, attemptTimeoutMs: timeoutMs, connectTimeoutMs }).connect();
     try {
       const answer = await client.execute(sql, params.map(readParameter));
       const out = flag(invocation, 'json')

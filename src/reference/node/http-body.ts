@@ -2,8 +2,8 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RpcError } from '../rpc/errors.ts';
-
-export const LARGEST_BODY_BYTES = 1 << 20;
+import { MAX_FIELDS } from '../rpc/frame-limits.ts';
+import { MAX_MESSAGE_BYTES } from '../rpc/request-size.ts';
 
 /** Limit on the total body size of all requests in progress. */
 export const MAX_BODY_BYTES = 64 << 20;
@@ -24,7 +24,7 @@ export class BodyReader {
       this.#heldBytes -= bytes;
     });
     const check = (size: number) => {
-      if (size > LARGEST_BODY_BYTES) throw new RpcError('invalid-request', `the body is larger than ${LARGEST_BODY_BYTES} bytes`);
+      if (size > MAX_MESSAGE_BYTES) throw new RpcError('invalid-request', `the body is larger than ${MAX_MESSAGE_BYTES} bytes`);
     };
     check(announced);
     for await (const chunk of request as AsyncIterable<Buffer>) {
@@ -38,6 +38,26 @@ export class BodyReader {
       this.#heldBytes += chunk.length;
       chunks.push(chunk);
     }
-    return Buffer.concat(chunks).toString('utf8');
+    const body = Buffer.concat(chunks);
+    if (body.length > MAX_FIELDS && countJsonValues(body) > MAX_FIELDS)
+      throw new RpcError('invalid-request', `the body has more than ${MAX_FIELDS} values: send fewer parameters`);
+    return body.toString('utf8');
   }
+}
+
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const BEFORE_VALUE: ReadonlySet<number | undefined> = new Set(Buffer.from(',[{'));
+
+/** Counts values without parsing them. Parsing millions of small values would keep the node from sending its heartbeats. */
+function countJsonValues(json: Buffer): number {
+  let count = 0;
+  let isInString = false;
+  for (let at = 0; at < json.length && count <= MAX_FIELDS; at++) {
+    const byte = json[at];
+    if (byte === QUOTE) isInString = !isInString;
+    else if (isInString && byte === BACKSLASH) at++;
+    else if (!isInString && BEFORE_VALUE.has(byte)) count++;
+  }
+  return count;
 }

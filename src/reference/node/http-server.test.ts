@@ -113,3 +113,10 @@ test('bodies that are never finished take a bounded amount together, and make ro
   for (const socket of unfinished) socket.destroy();
   await vi.waitFor(async () => expect(await query()).toBe(200), { timeout: 10_000 });
 });
+
+test('a body with very many values is refused before it is parsed, but commas in a text do not count', async () => {
+  const many = await echo(`{"query": "select 1", "params": [${'1,'.repeat(200_000)}1]}`);
+  expect(many).toMatchObject({ status: 400, text: expect.stringContaining('more than 100000 values') as string });
+  await server?.close();
+  expect((await echo(JSON.stringify({ query: 'select ?', params: ['",'.repeat(200_000)] }))).status).toBe(200);
+});

@@ -206,3 +206,26 @@ describe('budget', () => {
     expect(made.clock.pendingTimers).toBe(0);
   });
 });
+
+describe('with waitsForBudget', () => {
+  function withEmptyBudget() {
+    const clock = new VirtualClock();
+    const budget = new RetryBudget({ ratio: 0, capacity: 1, refillPerSecond: 0.2, clock });
+    budget.tryWithdraw();
+    return { clock, policy: makePolicy({ clock, budget, waitsForBudget: true }).policy };
+  }
+
+  test('a retry is made when the budget has a token again', async () => {
+    const made = withEmptyBudget();
+    const { operation, beganMs } = scripted(made.clock, refused, 'answer');
+    expect((await run(made, operation, { deadlineMs: 60_000 })).outcome).toBe('answer');
+    expect(beganMs[1]).toBeGreaterThanOrEqual(5_000);
+  });
+
+  test('the deadline ends the wait, and the operation is known not to be applied', async () => {
+    const made = withEmptyBudget();
+    const { outcome, settledMs } = await run(made, scripted(made.clock, refused).operation, { deadlineMs: 4_000 });
+    expect(outcome).toMatchObject({ reason: 'budget', attempts: 1, maybeApplied: false });
+    expect(settledMs).toBeGreaterThanOrEqual(3_000);
+  });
+});

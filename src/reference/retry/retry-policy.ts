@@ -40,6 +40,11 @@ export interface RetryPolicyOptions extends BackoffOptions {
   readonly random: Random;
   /** Shared by all callers of one service. Default: no limit. */
   readonly budget?: RetryBudget;
+  /**
+   * Whether a retry waits while the budget is empty, until the deadline. Use it with a budget that has `refillPerSecond`. Default
+   * false: the operation fails at once.
+   */
+  readonly waitsForBudget?: boolean;
   /** Default: `classifyByProperties`. */
   readonly classify?: (error: unknown) => Classification;
   /**
@@ -82,6 +87,7 @@ export class RetryPolicy {
   readonly #attempts: number;
   readonly #random: Random;
   readonly #budget: RetryBudget | undefined;
+  readonly #waitsForBudget: boolean;
   readonly #classify: (error: unknown) => Classification;
   readonly #retryAfterMs: (error: unknown) => number | undefined;
   readonly #onRetry: ((event: RetryEvent) => void) | undefined;
@@ -96,6 +102,7 @@ export class RetryPolicy {
     this.#attempts = attempts;
     this.#random = options.random;
     this.#budget = options.budget;
+    this.#waitsForBudget = options.waitsForBudget ?? false;
     this.#classify = options.classify ?? classifyByProperties;
     this.#retryAfterMs = options.retryAfterMs ?? retryAfterByProperty;
     this.#onRetry = options.onRetry;
@@ -132,7 +139,8 @@ export class RetryPolicy {
         const hintMs = this.#hintOf(lastError);
         if (hintMs === undefined) backoffMs = nextDelayMs(this.#backoff, number, backoffMs, this.#random);
         const delayMs = hintMs ?? backoffMs;
-        const cannotWait = this.#cannotWait(delayMs, limit);
+        let cannotWait = this.#cannotWait(delayMs, limit);
+        if (cannotWait === 'budget' && this.#waitsForBudget) cannotWait = await this.#awaitToken(limit);
         if (cannotWait !== undefined) throw new RetryError(cannotWait, number, maybeApplied, lastError);
         const onRetry = this.#onRetry;
         if (onRetry !== undefined) tell(() => onRetry({ attempt: number, error: lastError, classification, delayMs }));
@@ -164,6 +172,18 @@ export class RetryPolicy {
   #cannotWait(delayMs: number, limit: Limit): GiveUpReason | undefined {
     if (delayMs >= limit.remainingMs) return 'deadline';
     return this.#budget === undefined || this.#budget.tryWithdraw() ? undefined : 'budget';
+  }
+
+  /** Takes a token as soon as there is one, or returns why the wait ended without one. */
+  async #awaitToken(limit: Limit): Promise<GiveUpReason | undefined> {
+    for (;;) {
+      const pauseMs = Math.max(1, this.#backoff.capMs * this.#random.float());
+      if (pauseMs >= limit.remainingMs) return 'budget';
+      await limit.pause(pauseMs);
+      const ending = limit.check();
+      if (ending !== undefined) return ending;
+      if (this.#budget?.tryWithdraw() === true) return undefined;
+    }
   }
 
   #hintOf(error: unknown): number | undefined {

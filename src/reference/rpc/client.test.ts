@@ -3,7 +3,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { settle, VirtualClock } from '../../runtime/virtual-clock.ts';
 import { type ConnectedClient, createClient } from './client.ts';
-import { RpcError } from './errors.ts';
+import { type ErrorCode, RpcError } from './errors.ts';
 import { type FakeNode, startFakeNode } from './testing/fake-node.ts';
 import { WriteSessions } from './write-sessions.ts';
 
@@ -209,6 +209,69 @@ describe('failures', () => {
       [4, 4],
     ]);
   });
+});
+
+describe('the deadline of the operation', () => {
+  const WRITE = 'insert into t values (1)';
+  const LIMITS = { timeoutMs: 60_000, attemptTimeoutMs: 10_000 };
+  /** A node that runs out of time unless it is given more than one attempt's. */
+  const needsMoreTime = (code: ErrorCode) =>
+    fakeNode(async ({ timeoutMs }) => {
+      if (timeoutMs <= LIMITS.attemptTimeoutMs) throw new RpcError(code, 'out of time');
+      return {};
+    });
+
+  test.each(['deadline-exceeded', 'expired', 'too-much-work'] as const)('outlasts an attempt that ends as %s', async (code) => {
+    const leader = await needsMoreTime(code);
+    const follower = await fakeNode(() => Promise.reject(notLeader(leader)));
+    await (await clientOf([leader.endpoint, follower.endpoint], LIMITS)).execute(WRITE);
+    expect(leader.queries.map(({ sequence }) => sequence)).toEqual([1, 1]);
+  });
+
+  test('is given to a slow read once each node has had a short attempt', async () => {
+    const nodes = await Promise.all([1, 2, 3].map(() => needsMoreTime('deadline-exceeded')));
+    await (
+      await clientOf(
+        nodes.map(({ endpoint }) => endpoint),
+        LIMITS,
+      )
+    ).execute('select 1');
+    expect(nodes.map(({ queries }) => queries.length)).toEqual([2, 1, 1]);
+  });
+
+  test('is not spent on a node that hangs while the others elect a leader', async () => {
+    const hanging = await fakeNode(() => Promise.reject(new RpcError('deadline-exceeded', 'out of time')));
+    const elected = await fakeNode(async () => (elected.queries.length > 2 ? {} : Promise.reject(notLeader())));
+    await (await clientOf([hanging.endpoint, elected.endpoint], LIMITS)).execute(WRITE);
+    expect(hanging.queries.map(({ timeoutMs }) => timeoutMs)).toEqual([10_000, 10_000, 10_000]);
+  });
+
+  test('ends a write that is too much work even for all its time, as not applied', async () => {
+    const node = await fakeNode(() => Promise.reject(new RpcError('too-much-work', 'divide it')));
+    const client = await clientOf([node.endpoint], LIMITS);
+    await expect(client.execute(WRITE)).rejects.toMatchObject({ code: 'too-much-work', maybeApplied: false });
+    expect(node.queries).toHaveLength(2);
+  });
+
+  test('outlasts the retry budget', { tags: 'heavy' }, async () => {
+    const operations = 1_100;
+    const node = await fakeNode(async () => (node.queries.length > operations ? {} : Promise.reject(notLeader())));
+    const client = await clientOf([node.endpoint], LIMITS);
+    const answers = await Promise.all(Array.from({ length: operations }, () => client.execute('select 1')));
+    expect(answers).toHaveLength(operations);
+  });
+});
+
+test.each([
+  ['a text of 20 MiB', 'insert into t values (?)', () => ['x'.repeat(20 << 20)]],
+  ['a text that is too large only in UTF-8', 'insert into t values (?)', () => ['€'.repeat(1 << 20)]],
+  ['a blob in a read', 'select ?', () => [new Uint8Array(16 << 20)]],
+  ['too many parameters', 'select ?', () => Array.from({ length: 200_000 }, () => 1)],
+])('a request with %s is refused before it is sent', async (_, sql, makeParams) => {
+  const node = await fakeNode(answering(1));
+  const client = await clientOf([node.endpoint]);
+  await expect(client.execute(sql, makeParams())).rejects.toMatchObject({ code: 'invalid-request', maybeApplied: false });
+  expect(node.queries).toEqual([]);
 });
 
 test('a session whose first write never arrived is not taken for one that was forgotten', async () => {

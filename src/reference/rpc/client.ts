@@ -16,14 +16,16 @@ import { type Attempt, RetryPolicy } from '../retry/retry-policy.ts';
 import type { SqlValue } from '../store/bytes.ts';
 import { classify } from '../store/sql-text.ts';
 import type { ClientAccess } from '../../runtime/grpc-access.ts';
+import { OUT_OF_TIME, Overruns } from './attempt-times.ts';
 import { type AttemptTrace, CallTrace } from './call-trace.ts';
 import { ClientMetrics, type ClientMetricsOptions } from './client-metrics.ts';
 import type { WireQueryRequest } from './contract.ts';
 import { Endpoint } from './endpoint.ts';
 import { definite, type ErrorCode, RpcError, toRpcError } from './errors.ts';
 import { type ClientTransport, TRANSPORT } from './client-transport.ts';
+import { checkRequestSize } from './request-size.ts';
 import { WriteSessions, type WriteTicket } from './write-sessions.ts';
-import { type QueryAnswer, writeQuery } from './wire.ts';
+import { LONGEST_TIMEOUT_MS, type QueryAnswer, writeQuery } from './wire.ts';
 
 export type { ClientAccess, TlsOptions } from '../../runtime/grpc-access.ts';
 export { type ErrorCode, RpcError } from './errors.ts';
@@ -39,7 +41,10 @@ export interface ClientOptions extends ClientAccess {
   readonly reads?: 'leader' | 'any';
   /** Deadline of one operation with all its attempts, milliseconds > 0. Default 5,000. */
   readonly timeoutMs?: number;
-  /** Time for one attempt before another node is tried, milliseconds > 0. Default 1,000. */
+  /**
+   * Time for one attempt before another node is tried, milliseconds > 0. If no other node can do better, the next attempt at the
+   * same node gets all the remaining time. Default 1,000.
+   */
   readonly attemptTimeoutMs?: number;
   /** Time for connecting to one node, milliseconds > 0. Default 1,000. */
   readonly connectTimeoutMs?: number;
@@ -132,6 +137,19 @@ const ANSWERS: ReadonlySet<string> = new Set([
   'result-too-large',
 ]);
 
+/** One call of `execute`, as its attempts need it. */
+interface Operation {
+  readonly sql: string;
+  readonly params: readonly SqlValue[];
+  /** Absent for a read. */
+  readonly ticket: WriteTicket | undefined;
+  readonly signal: AbortSignal;
+  readonly caller: AnyContext | undefined;
+  readonly trace: CallTrace | undefined;
+  /** Absent until an attempt has run out of time. */
+  overruns: Overruns | undefined;
+}
+
 class SessionClient implements ConnectedClient {
   readonly state = 'connected';
   readonly #options: Required<Omit<ClientOptions, 'onRetry' | 'tracer' | 'metrics' | keyof ClientAccess>>;
@@ -165,7 +183,7 @@ class SessionClient implements ConnectedClient {
     };
     const { clock, random } = this.#options;
     // Limit retries. An election makes every running operation retry a few times; more retries mean that the cluster is in
-    // trouble, and more load would not help.
+    // trouble, and more load would not help. Further retries wait for the budget, so that only the deadline ends an operation.
     const budget = new RetryBudget({ ratio: 0.5, capacity: 1_000, refillPerSecond: 200, clock });
     this.#metrics = options.metrics && new ClientMetrics(options.metrics, budget);
     this.#retry = new RetryPolicy({
@@ -175,6 +193,7 @@ class SessionClient implements ConnectedClient {
       random,
       clock,
       budget,
+      waitsForBudget: true,
       // No need to wait if the node named the leader.
       retryAfterMs: (error) =>
         error instanceof RpcError && error.leader && this.#endpoint(error.leader.endpoint).credible ? 0 : undefined,
@@ -201,15 +220,17 @@ class SessionClient implements ConnectedClient {
   async execute(sql: string, params: readonly SqlValue[] = [], options: ExecuteOptions = {}): Promise<QueryAnswer> {
     if (this.#closing.signal.aborted) throw new RpcError('disconnected', 'this client is disconnected');
     const kind = kindOf(sql);
+    checkRequestSize(kind, sql, params);
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs;
     const ticket = kind === 'write' ? this.#writes.begin() : undefined;
     const caller = currentAnyContext();
     const { tracer } = this.#original;
     const trace = tracer && caller && new CallTrace(tracer, binaryOf(caller), sql, params.length > 0);
     const signal = this.#orClosing(options.signal);
+    const operation: Operation = { sql, params, ticket, signal, caller, trace, overruns: undefined };
     let code: ErrorCode | undefined;
     try {
-      return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, signal, caller, trace), {
+      return await this.#retry.execute((attempt) => this.#attempt(operation, attempt), {
         // Every operation is safe to repeat: the cluster recognises a repeated write by its sequence number, and a read changes
         // nothing.
         idempotent: true,
@@ -233,22 +254,16 @@ class SessionClient implements ConnectedClient {
     return { state: 'disconnected', reason, connect: () => connect(this.#original) };
   }
 
-  /** @param ticket absent for a read */
-  async #attempt(
-    ticket: WriteTicket | undefined,
-    sql: string,
-    params: readonly SqlValue[],
-    attempt: Attempt,
-    signal: AbortSignal,
-    caller: AnyContext | undefined,
-    trace: CallTrace | undefined,
-  ): Promise<QueryAnswer> {
+  async #attempt(operation: Operation, attempt: Attempt): Promise<QueryAnswer> {
+    const { sql, params, ticket, signal, caller, trace, overruns } = operation;
     const kind = ticket ? 'write' : 'read';
     if (attempt.number > 1) this.#metrics?.retried(kind);
     const call = trace?.beginAttempt();
     const endpoint = this.#choose(kind);
     const { remainingMs } = attempt;
-    const timeoutMs = Math.max(1, Math.min(this.#options.attemptTimeoutMs, remainingMs));
+    const getsRest = overruns?.deservesRest(endpoint, this.#leader, this.#endpoints.values()) === true;
+    const allowedMs = Math.min(getsRest ? Infinity : this.#options.attemptTimeoutMs, LONGEST_TIMEOUT_MS);
+    const timeoutMs = Math.max(1, Math.min(allowedMs, remainingMs));
     // Use the attempt's own signal only near the deadline, because that signal is costly. Earlier it is not needed: connecting
     // and waiting for the response take at most `timeoutMs` each, so they end before the deadline.
     const ends = remainingMs > 2 * timeoutMs ? signal : attempt.signal;
@@ -265,7 +280,12 @@ class SessionClient implements ConnectedClient {
       }
       return answer;
     } catch (error) {
-      const failure = toRpcError(error);
+      let failure = toRpcError(error);
+      if (OUT_OF_TIME.has(failure.code) && timeoutMs < remainingMs) {
+        (operation.overruns ??= new Overruns()).add(endpoint);
+        // The node took the attempt's time for the deadline, but the operation has more.
+        failure = new RpcError('attempt-timeout', failure.message, { maybeApplied: failure.maybeApplied, cause: failure });
+      }
       if (ANSWERS.has(failure.code)) ticket?.acknowledge();
       if (failure.code === 'session-expired') ticket?.expire();
       if (failure.leader && this.#endpoint(failure.leader.endpoint).credible) this.#leader = failure.leader.endpoint;

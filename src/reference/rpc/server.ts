@@ -48,6 +48,7 @@ import { isProvenPeer } from './peer-proof.ts';
 import { readSnapshotMessage, type SnapshotMessage } from './snapshot-wire.ts';
 import { addReflection } from './reflection.ts';
 import { serveOperators } from './operator-server.ts';
+import { MAX_MESSAGE_BYTES } from './request-size.ts';
 import { serveSession } from './session-server.ts';
 import { readQuery, writeAnswer, writeStatus } from './wire.ts';
 import { readPeerFrames } from './peer-reader.ts';
@@ -89,11 +90,10 @@ export class ListenError extends ExpectedError {
 if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
 
 /** Needed for batches of entries between peers. Everything else is far smaller. */
-const LARGEST_MESSAGE_BYTES = 16 << 20;
 
 export const SERVER_OPTIONS = {
-  'grpc.max_receive_message_length': LARGEST_MESSAGE_BYTES,
-  'grpc.max_send_message_length': LARGEST_MESSAGE_BYTES,
+  'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+  'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
   // Detects within seconds that a client is gone without closing its connection, as after a network failure. TCP alone would take
   // a quarter of an hour.
   'grpc.keepalive_time_ms': 5_000,
@@ -162,7 +162,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   server.addService(peerService, {
     Exchange: (call: ServerDuplexStream<PeerFrame, PeerFrame>) => {
       if (meter) countWhileOpen(call, 'peer', meter);
-      readPeerFrames(call, LARGEST_MESSAGE_BYTES);
+      readPeerFrames(call, MAX_MESSAGE_BYTES);
       receiveFromPeer(call, peer);
     },
   });

@@ -10,12 +10,13 @@ import { type ClientAccess, metadataOf, secureChannel } from '../../runtime/grpc
 import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
 import { RpcError } from './errors.ts';
 import { MAX_FIELDS } from './frame-limits.ts';
+import { MAX_MESSAGE_BYTES } from './request-size.ts';
 import type { AttemptTrace } from './call-trace.ts';
 import { type QueryAnswer, readAnswer, readError } from './wire.ts';
 
 const CHANNEL_OPTIONS = {
-  'grpc.max_receive_message_length': 16 << 20,
-  'grpc.max_send_message_length': 16 << 20,
+  'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+  'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
   // A restarted node is back within a second. The default backoff could wait two minutes before it reconnects.
@@ -28,7 +29,7 @@ const CHANNEL_OPTIONS = {
 
 /** Fields per request, excluding parameters; see SessionRequest and QueryRequest in query.proto. */
 const FIELDS_OF_A_REQUEST = 16;
-/** A frame of this size takes no more requests. */
+/** A frame is larger than this only if it has a single request. Texts count by their length. */
 const LARGE_FRAME_BYTES = 1 << 20;
 
 interface Pending {
@@ -173,14 +174,15 @@ function frames<T extends { readonly request: WireQueryRequest }>(requests: read
   let bytes = 0;
   for (const one of requests) {
     const { query = '', params = [] } = one.request;
-    if (fields + FIELDS_OF_A_REQUEST + params.length > MAX_FIELDS || bytes > LARGE_FRAME_BYTES) {
+    let ownBytes = query.length;
+    for (const { textValue, blobValue } of params) ownBytes += textValue?.length ?? blobValue?.byteLength ?? 0;
+    if (fields + FIELDS_OF_A_REQUEST + params.length > MAX_FIELDS || bytes + ownBytes > LARGE_FRAME_BYTES) {
       divided.push([]);
       fields = 0;
       bytes = 0;
     }
     fields += FIELDS_OF_A_REQUEST + params.length;
-    bytes += query.length;
-    for (const { textValue, blobValue } of params) bytes += textValue?.length ?? blobValue?.byteLength ?? 0;
+    bytes += ownBytes;
     divided.at(-1)?.push(one);
   }
   return divided;

@@ -12,9 +12,9 @@ import {
   type WireValue,
 } from './contract.ts';
 import type { SqlValue } from '../store/bytes.ts';
-import { MAX_PARAMS } from '../store/command.ts';
 import type { ResultSet } from '../store/outcome.ts';
 import { ERRORS, isErrorCode, RpcError } from './errors.ts';
+import { checkParameterCount } from './request-size.ts';
 
 /** A validated request. */
 export interface Query {
@@ -36,7 +36,7 @@ export interface QueryAnswer {
 }
 
 const DEFAULT_TIMEOUT_MS = 5_000;
-const LONGEST_TIMEOUT_MS = 3_600_000;
+export const LONGEST_TIMEOUT_MS = 3_600_000;
 const LONGEST_CLIENT_ID = 64;
 const LONGEST_SQL = 1 << 20;
 
@@ -46,8 +46,7 @@ export function readQuery(wire: WireQueryRequest): Query {
   if (sql.length > LONGEST_SQL)
     throw new RpcError('invalid-request', `the query has ${sql.length} characters; at most ${LONGEST_SQL} are allowed`);
   const params = wire.params ?? [];
-  if (params.length > MAX_PARAMS)
-    throw new RpcError('invalid-request', `the query has ${params.length} parameters; at most ${MAX_PARAMS} are allowed`);
+  checkParameterCount(params);
   const timeoutMs = wire.timeoutMs || DEFAULT_TIMEOUT_MS;
   if (timeoutMs > LONGEST_TIMEOUT_MS)
     throw new RpcError('invalid-request', `timeout_ms is ${timeoutMs}; at most ${LONGEST_TIMEOUT_MS} is allowed`);

@@ -169,7 +169,7 @@ async function clientInTrouble(port: number, stack: AsyncDisposableStack): Promi
     throw new RpcError('no-leader', 'nobody leads');
   });
   stack.defer(() => lost.close());
-  const nobody = await createClient({ endpoints: [lost.endpoint], metrics, timeoutMs: 10_000 }).connect();
+  const nobody = await createClient({ endpoints: [lost.endpoint], metrics, timeoutMs: 1_500 }).connect();
   // More than the retry budget allows.
   const codes = await Promise.all(
     Array.from({ length: 1_500 }, () =>
