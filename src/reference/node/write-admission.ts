@@ -1,6 +1,6 @@
 // Decides when a write may enter the log. Every replica applies a committed entry, again after each restart, and nothing can stop
-// SQLite in the middle. One endless join would hang the cluster. So the leader tries out each write whose SQL does not show a
-// bound on its cost, and refuses the write if this trial takes too long.
+// SQLite in the middle. One endless join would hang the cluster. So the leader tries out each write whose compiled program does not
+// prove a bound on its work (store/scales.ts), and refuses the write if this trial takes too long.
 //
 // This is safe for two reasons:
 // - The trial runs on the very state to which the write will be applied. The leader holds back all

@@ -68,6 +68,8 @@ export const newBudget = (): ResultBudget => ({ rows: MAX_RESULT_ROWS, bytes: MA
 const STATEMENT_CODES = new Set([
   1 /* ERROR */, 18 /* TOOBIG */, 19 /* CONSTRAINT */, 20 /* MISMATCH */, 23 /* AUTH */, 25 /* RANGE */,
 ]);
+export const isStatementCode = (errcode: unknown): errcode is number =>
+  typeof errcode === 'number' && STATEMENT_CODES.has(errcode & 0xff);
 const CONSTRAINT = 19;
 const TOO_BIG = 18;
 
@@ -227,8 +229,7 @@ const isTooBig = (error: unknown) => (error as { errcode?: unknown } | undefined
 function fromSqlite(error: unknown, what: string): Error {
   if (!(error instanceof Error)) return new StoreFailedError(`${what}: ${String(error)}`);
   const { errcode } = error as { errcode?: unknown };
-  if (typeof errcode !== 'number' || !STATEMENT_CODES.has(errcode & 0xff))
-    return new StoreFailedError(`${what}: ${error.message}`, { cause: error });
+  if (!isStatementCode(errcode)) return new StoreFailedError(`${what}: ${error.message}`, { cause: error });
   return new StatementError((errcode & 0xff) === CONSTRAINT ? 'constraint' : 'sql-error', error.message);
 }
 

@@ -25,12 +25,8 @@ export interface StatementFacts {
   readonly touchedTables: Set<string>;
   /** Tables and views that got a trigger. */
   readonly triggeredTables: Set<string>;
-  /** Names of the called functions, in lower case. */
-  readonly functions: Set<string>;
   /** Whether it contains a SELECT. `VALUES` with several rows counts as one. */
   selects: boolean;
-  /** Whether it reads a column of a table. */
-  reads: boolean;
   /** Whether it reads the column `sql` of sqlite_master. */
   readsDefinitions: boolean;
   firesTriggers: boolean;
@@ -121,9 +117,7 @@ export function noFacts(): StatementFacts {
     updates: new Map(),
     touchedTables: new Set(),
     triggeredTables: new Set(),
-    functions: new Set(),
     selects: false,
-    reads: false,
     readsDefinitions: false,
     firesTriggers: false,
   };
@@ -138,6 +132,8 @@ export class SqlPolicy {
   denial: Denial | undefined;
   /** Statements that were compiled under other rules must not be used again. */
   rules: Rules = CURRENT_RULES;
+  /** Whether compiling stops at the first trigger or view. `firesTriggers` then says why. */
+  refusesTriggers = false;
   #mode: SqlMode = 'internal';
   #keyword = '';
   #text = '';
@@ -170,6 +166,10 @@ export class SqlPolicy {
     via: string | null,
   ) => {
     if (this.#mode === 'internal') return SQLITE_OK;
+    if (this.refusesTriggers && via !== null) {
+      this.#facts.firesTriggers = true;
+      return SQLITE_DENY;
+    }
     const denial = this.#judge(action, first, second, database);
     if (denial === undefined) {
       if (this.#mode === 'write') this.#note(action, first, second, via);
@@ -269,8 +269,6 @@ export class SqlPolicy {
     if (via !== null && !via.startsWith(INTERNAL_PREFIX)) facts.firesTriggers = true;
     if (action === SQLITE_READ && first === 'sqlite_master' && second === 'sql') facts.readsDefinitions = true;
     if (action === SQLITE_SELECT) facts.selects = true;
-    else if (action === SQLITE_READ) facts.reads = true;
-    else if (action === SQLITE_FUNCTION) facts.functions.add((second ?? '').toLowerCase());
     else if (action === SQLITE_INSERT && first !== null && !first.startsWith('sqlite_')) facts.insertsInto.add(first);
     else if (action === SQLITE_UPDATE && first !== null && !first.startsWith('sqlite_'))
       facts.updates.set(first, (facts.updates.get(first) ?? new Set<string>()).add(second ?? ''));

@@ -15,7 +15,9 @@ import { ByteReader, ByteWriter } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
 import { writeOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
+import type { StatementFacts } from './policy.ts';
 import { type Read, READER_ANSWER } from './reader-protocol.ts';
+import { SCHEMA_CHANGES, SchemaCheck } from './schema-check.ts';
 import { runScript } from './script.ts';
 
 /** Not standard output, because Node makes that non-blocking as soon as a second thread starts. */
@@ -70,12 +72,26 @@ function rehearse(connection: SqlConnection, { sql, params }: Read): StatementOu
   const budget = newBudget();
   connection.internal('BEGIN IMMEDIATE').run();
   try {
-    const outcome = runScript(sql, params, (statement, its) => connection.run(statement, its, 'write', budget).result);
+    const outcome = runScript(sql, params, (statement, its) => {
+      const { result, facts } = connection.run(statement, its, 'write', budget);
+      if (SCHEMA_CHANGES.has(statement.keyword)) checkSchema(connection, facts);
+      return result;
+    });
     return outcome.ok ? { ok: true, results: [] } : outcome;
   } finally {
     // SQLite has already rolled back after some failures.
     if (connection.database.isTransaction) connection.internal('ROLLBACK').run();
     connection.forgetPrepared();
+  }
+}
+
+/** Replicas check each change of the schema. That compiles its triggers, which may take any time, so the trial includes it. */
+function checkSchema(connection: SqlConnection, facts: StatementFacts): void {
+  const check = new SchemaCheck(connection);
+  try {
+    check.verify(facts, check.reservedNames());
+  } finally {
+    check.close();
   }
 }
 

@@ -11,6 +11,9 @@ import { scan } from './sql-tokens.ts';
 
 export const quoteName = (name: string) => `"${name.replaceAll('"', '""')}"`;
 
+/** The main keywords of statements that change the schema. */
+export const SCHEMA_CHANGES: ReadonlySet<string> = new Set(['CREATE', 'DROP', 'ALTER', 'ANALYZE', 'REINDEX']);
+
 export class SchemaCheck {
   readonly #connection: SqlConnection;
   /** Compiles definitions again. Nothing is ever executed in it. */
