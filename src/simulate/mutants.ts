@@ -575,7 +575,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'applied-index-behind',
     about: 'the database does not say how far it has come when a batch is large',
     file: 'reference/store/state-machine',
-    change: ["this.#connection\n.internal('UPDATE", "if (outcomes.length === 1) this.#connection.internal('UPDATE"],
+    change: ["this.#connection\n.internal('UPDATE", "if (this.#uncommitted.length === 1) this.#connection.internal('UPDATE"],
   },
   {
     name: 'sessions-in-other-order',

@@ -39,7 +39,7 @@ export interface LocalRead extends Read {
 }
 
 export interface LocalReadsOptions {
-  readonly store: Pick<Store, 'lookups'>;
+  readonly store: Pick<Store, 'lookups'> & Partial<Pick<Store, 'prepareRead'>>;
   readonly readers: Pick<Pool<TripReader>, 'with'>;
   readonly clock: Clock;
   /** Receives the duration of each read. */
@@ -62,6 +62,15 @@ export class LocalReads {
 
   /** The read sees everything that is applied now. Its parameters must be valid. */
   add(read: LocalRead): void {
+    const prepared = this.#options.store.prepareRead?.();
+    if (prepared === undefined) return this.#enqueue(read);
+    prepared.then(
+      () => this.#enqueue(read),
+      (error: unknown) => this.#fail(read, error),
+    );
+  }
+
+  #enqueue(read: LocalRead): void {
     this.#arrived.push(read);
     if (this.#arrived.length === 1) void Promise.resolve().then(() => this.#lookUpAll());
   }

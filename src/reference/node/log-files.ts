@@ -104,8 +104,20 @@ const SMALL_WRITE_BYTES = 64 << 10;
  * Small appends go into space that was filled with zeros before. Their syncs are faster, because
  * the size of the file stays the same. Large appends would gain less than the zeros cost.
  */
-const RESERVE = new Uint8Array(SMALL_WRITE_BYTES);
-const SMALL_APPEND_BYTES = RESERVE.length / 16;
+const RESERVE_BYTES = 64 << 10;
+const SMALL_APPEND_BYTES = RESERVE_BYTES / 16;
+const ZERO_PAGE = new Uint8Array(4 << 10);
+
+/**
+ * Fills the reserve after `start` with zeros, and returns its end. Each page gets its own write. Linux would cache one large write
+ * as one large folio, and charge the process for the whole folio at every sync of a small append.
+ */
+function reserve(descriptor: number, start: number): number {
+  let end = start;
+  while (end < start + RESERVE_BYTES)
+    end += writeSync(descriptor, ZERO_PAGE, 0, ZERO_PAGE.length - (end % ZERO_PAGE.length), end);
+  return end;
+}
 
 async function fileOf(handle: FileHandle): Promise<LogFile> {
   let end = (await handle.stat()).size;
@@ -130,8 +142,8 @@ async function fileOf(handle: FileHandle): Promise<LogFile> {
       return buffer.subarray(0, filled);
     },
     async append(bytes) {
-      if (bytes.length <= SMALL_APPEND_BYTES && end >= RESERVE.length && end + bytes.length > reservedEnd)
-        reservedEnd = end + writeSync(handle.fd, RESERVE, 0, RESERVE.length, end);
+      if (bytes.length <= SMALL_APPEND_BYTES && end >= RESERVE_BYTES && end + bytes.length > reservedEnd)
+        reservedEnd = reserve(handle.fd, end);
       await write(end, bytes);
     },
     write,

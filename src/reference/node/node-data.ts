@@ -176,7 +176,7 @@ async function openSnapshots(folder: string, store: Store): Promise<SnapshotFile
 }
 
 async function openStoreOf(path: string, lastIndex: number, canaries: ReadonlySet<Canary>, clock: Clock): Promise<Store> {
-  const store = await openStore({ path, clock, forgetsWrites: canaries.has('lost-dedup') });
+  const store = await openStore({ path, clock, delaysCommits: true, forgetsWrites: canaries.has('lost-dedup') });
   if (store.appliedIndex <= lastIndex || !canaries.has('ack-before-fsync')) return store;
   // The database has entries that the log has lost. A correct node would refuse to start, but this canary (a deliberately faulty
   // node) hides the loss.

@@ -1,6 +1,7 @@
 // One real node and the real client. The test counts the syncs of the log, and holds them back.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -106,3 +107,55 @@ test(
   },
   PATIENCE_MS,
 );
+
+test(
+  'a write that doubles a table 40 times is refused, and the next one is applied',
+  { tags: 'heavy', timeout: PATIENCE_MS },
+  async () => {
+    await client.execute('create table doubled (v)');
+    await client.execute('insert into doubled values (1)');
+    const endless = client.execute('replace into doubled select v from doubled;'.repeat(40), [], { timeoutMs: 400 });
+    // A slow machine may use up the deadline before the trial run ends.
+    await expect(endless).rejects.toMatchObject({ code: expect.stringMatching(/too-much-work|deadline-exceeded/) as string });
+    await client.execute('insert into doubled values (2)');
+    expect(await valueOf('select count(*) from doubled')).toBe(2);
+  },
+);
+
+test.each([
+  [(2 << 20) - 200, 200],
+  [(2 << 20) + 1, 400],
+])('HTTP has the limit of gRPC: a write of %i bytes gets the status %i', { tags: 'heavy' }, async (bytes, status) => {
+  // JSON needs six bytes for each of these characters.
+  const request = { query: 'insert into large values (length(?))', params: ['\u0001'.repeat(bytes)] };
+  const headers = { 'content-type': 'application/json' };
+  const body = JSON.stringify({ ...request, timeoutMs: PATIENCE_MS });
+  expect((await fetch(`http://127.0.0.1:${node.httpPort}/query`, { method: 'POST', headers, body })).status).toBe(status);
+  const isAccepted = await client.execute(request.query, request.params).then(
+    () => true,
+    () => false,
+  );
+  expect(isAccepted).toBe(status === 200);
+});
+
+test.skipIf(process.platform !== 'linux')(
+  'a small write costs at most a quarter more than one synced page',
+  { tags: 'heavy' },
+  async () => {
+    const WRITES = 500;
+    const chargedFor = async (work: () => unknown) => {
+      const before = writtenBytes();
+      for (let count = 0; count < WRITES; count++) await work();
+      return writtenBytes() - before;
+    };
+    // The log reserves space only once it has some size.
+    await client.execute('insert into large values (length(?))', ['x'.repeat(100_000)]);
+    await using probe = await open(join(folder, 'probe'), 'w');
+    const least = await chargedFor(() => probe.write('x'.repeat(100)).then(() => probe.datasync()));
+    expect(await chargedFor(write)).toBeLessThanOrEqual(1.25 * least);
+  },
+);
+
+function writtenBytes(): number {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
+}

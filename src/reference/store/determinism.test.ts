@@ -79,8 +79,14 @@ function replay(
   while (machine.appliedIndex < log.length) {
     const from = machine.appliedIndex;
     const batch = log.slice(from, from + random.pick([1, 2, 7, 64, 300]));
-    outcomes.push(...machine.apply(batch.map((data, at) => ({ index: from + 1 + at, data }))));
+    outcomes.push(
+      ...machine.apply(
+        batch.map((data, at) => ({ index: from + 1 + at, data })),
+        random.chance(0.7),
+      ),
+    );
     if (!random.chance(restarts)) continue;
+    machine.commit();
     machine.close();
     machine = new StateMachine(options);
   }

@@ -14,7 +14,7 @@ import { defineMeta, FORMAT, prepareDatabase, readSchemaAgain } from './format.t
 import type { StatementOutcome } from './outcome.ts';
 import { RowIdGuard } from './row-ids.ts';
 import { type Rules, rulesOf } from './rules.ts';
-import { SchemaCheck } from './schema-check.ts';
+import { SCHEMA_CHANGES, SchemaCheck } from './schema-check.ts';
 import { recordSchemaSize } from './schema-size.ts';
 import { Sessions } from './sessions.ts';
 import { runScript } from './script.ts';
@@ -32,13 +32,17 @@ export interface StateMachineOptions {
   readonly forgetsWrites?: boolean;
 }
 
-const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'ANALYZE', 'REINDEX']);
-
 /** A batch ends once its results exceed this size. A result can be 60,000 times as large as its log entry. */
 const LARGE_ANSWERS_BYTES = 8 << 20;
 
 /** After a command has failed, this many further entries run with savepoints, because more failures are likely. */
 const CAREFUL_ENTRIES = 100_000;
+
+/**
+ * A delayed commit happens once this many bytes of entries wait for it. The limit was chosen: a higher one would cost memory, and
+ * time to apply the entries again after a crash.
+ */
+const MAX_UNCOMMITTED_BYTES = 256 << 10;
 
 /** A command without a savepoint failed, and may have left some of its changes behind. */
 class NoSavepointError extends Error {}
@@ -63,7 +67,7 @@ const NO_IDS_LEFT: StatementOutcome = {
 
 /**
  * Durability: the consensus log is synced before anything is acknowledged. So the database runs in WAL mode with
- * synchronous=NORMAL, which syncs only at checkpoints. A crash of the process loses nothing. A loss of power may take the
+ * synchronous=NORMAL, which syncs only at checkpoints. A crash of the process loses no transaction. A loss of power may take the
  * database back to an earlier transaction, but never to a state between two transactions
  * (sqlite.org/pragma.html#pragma_synchronous). Each transaction contains its applied index and its sessions, so applying
  * continues from there and reaches the same state.
@@ -80,6 +84,12 @@ export class StateMachine {
   readonly #rowIds: RowIdGuard;
   readonly #forgetsWrites: boolean;
   #applied: Applied;
+  #committed: Applied;
+  /** The entries after `#committed`. They are kept, because a later command may force a rollback of their transaction. */
+  #uncommitted: AppliedEntry[] = [];
+  #uncommittedBytes = 0;
+  /** Whether the open transaction has changed the schema. The leader weighs writes on another connection, which must see that. */
+  #hasNewSchema = false;
   /** Batches that begin before this index use savepoints. */
   #carefulUntil = 0;
   /** The rules for which the database is prepared. Undefined after opening and after a rollback. */
@@ -107,6 +117,7 @@ export class StateMachine {
     this.#rowIds = new RowIdGuard(connection);
     try {
       this.#applied = guard(`cannot use the database ${path}`, () => prepareDatabase(connection));
+      this.#committed = this.#applied;
       this.#sessions = guard('cannot read the sessions', () => new Sessions(connection, maxSessions));
       this.#schemaCheck = new SchemaCheck(connection);
     } catch (error) {
@@ -124,6 +135,11 @@ export class StateMachine {
     return this.#applied;
   }
 
+  /** Index of the last entry that other connections can see. */
+  get committedIndex(): number {
+    return this.#committed.index;
+  }
+
   /**
    * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Under the rules of the first release, a change
    * of the schema ends a transaction. Returns one outcome for each applied entry. If the results are large, only the first
@@ -132,22 +148,21 @@ export class StateMachine {
    * Throws StoreFailedError if the database failed, and BytesError for an entry that is not a known
    * command. Then the transaction is undone, and the machine refuses all further work, because only
    * a restart can tell what is on disk.
+   * @param mayDelayCommit whether the transaction may stay open for further entries, until `commit`
    */
-  apply(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    this.#demandWorking();
-    if (entries.length === 0) return [];
-    try {
-      const outcomes = this.#applyBatch(entries);
+  apply(entries: readonly AppliedEntry[], mayDelayCommit = false): StatementOutcome[] {
+    return this.#orFail(() => {
+      if (entries.length === 0) return [];
+      const outcomes = this.#applyBatch(entries, mayDelayCommit);
       while (this.#mustCommit && outcomes.length < entries.length)
-        outcomes.push(...this.#applyBatch(entries.slice(outcomes.length)));
+        outcomes.push(...this.#applyBatch(entries.slice(outcomes.length), mayDelayCommit));
       return outcomes;
-    } catch (error) {
-      this.#failure = error as Error;
-      // Roll back only if needed: after most I/O or memory errors, SQLite has ended the transaction itself.
-      if (this.#connection.database.isTransaction)
-        guard('cannot undo a batch', () => this.#connection.internal('ROLLBACK').run());
-      throw error;
-    }
+    });
+  }
+
+  /** Commits the entries whose commit was delayed, if there are any. Fails like `apply`. */
+  commit(): void {
+    this.#orFail(() => this.#commit());
   }
 
   /** Invalid SQL and attempts to write give a failed outcome. Throws StoreFailedError. */
@@ -159,7 +174,7 @@ export class StateMachine {
 
   /** See `digestOf`. */
   digest(): string {
-    this.#demandWorking();
+    this.commit();
     return guard('cannot read all tables', () => digestOf(this.#connection));
   }
 
@@ -174,12 +189,38 @@ export class StateMachine {
     this.#connection.close();
   }
 
-  #applyBatch(entries: readonly AppliedEntry[]): StatementOutcome[] {
+  #orFail<T>(work: () => T): T {
+    this.#demandWorking();
+    try {
+      return work();
+    } catch (error) {
+      this.#failure = error as Error;
+      // Roll back only if needed: after most I/O or memory errors, SQLite has ended the transaction itself.
+      if (this.#connection.database.isTransaction)
+        guard('cannot undo a batch', () => this.#connection.internal('ROLLBACK').run());
+      throw error;
+    }
+  }
+
+  #applyBatch(entries: readonly AppliedEntry[], mayDelayCommit: boolean): StatementOutcome[] {
     let expected = this.#applied.index;
     for (const { index } of entries)
       if (index !== ++expected) throw new AssertionError(`the store was asked to apply entry ${index}, but ${expected} is next`);
     const outcomes = this.#runOptimistically(entries);
-    const applied = appliedWith(this.#applied, entries.slice(0, outcomes.length));
+    const done = entries.slice(0, outcomes.length);
+    this.#applied = appliedWith(this.#applied, done);
+    for (const entry of done) {
+      this.#uncommitted.push(entry);
+      this.#uncommittedBytes += entry.data.byteLength;
+    }
+    const isDue = this.#hasNewSchema || this.#outOfIds !== undefined || this.#uncommittedBytes >= MAX_UNCOMMITTED_BYTES;
+    if (isDue || !mayDelayCommit) this.#commit();
+    return outcomes;
+  }
+
+  #commit(): void {
+    if (this.#uncommitted.length === 0) return;
+    const applied = this.#applied;
     guard('cannot commit a batch', () => {
       this.#sessions.flush();
       this.#connection
@@ -189,8 +230,24 @@ export class StateMachine {
       if (this.#outOfIds !== undefined) this.#connection.database.exec('PRAGMA cache_spill = ON');
       this.#outOfIds = undefined;
     });
-    this.#applied = applied;
-    return outcomes;
+    this.#committed = applied;
+    this.#takeUncommitted();
+  }
+
+  #takeUncommitted(): AppliedEntry[] {
+    this.#uncommittedBytes = 0;
+    this.#hasNewSchema = false;
+    return this.#uncommitted.splice(0);
+  }
+
+  /** Undoes the open transaction. Earlier batches in it have been answered, so they are applied again and committed. */
+  #undoBatch(): void {
+    if (this.#connection.database.isTransaction) this.#connection.internal('ROLLBACK').run();
+    this.#rules = undefined;
+    this.#sessions = new Sessions(this.#connection, this.#maxSessions);
+    this.#applied = this.#committed;
+    const answered = this.#takeUncommitted().map((entry) => ({ ...entry, awaited: false }));
+    if (answered.length > 0) this.#applyBatch(answered, false);
   }
 
   /**
@@ -204,9 +261,7 @@ export class StateMachine {
       } catch (error) {
         if (!(error instanceof NoSavepointError || error instanceof FullError)) throw error;
         guard('cannot undo a batch', () => {
-          if (this.#connection.database.isTransaction) this.#connection.internal('ROLLBACK').run();
-          this.#rules = undefined;
-          this.#sessions = new Sessions(this.#connection, this.#maxSessions);
+          this.#undoBatch();
           if (error instanceof FullError) this.#ruleOutDisk(error);
         });
       }
@@ -224,7 +279,7 @@ export class StateMachine {
     readSchemaAgain(this.#connection);
   }
 
-  /** Begins a transaction and leaves it open. */
+  /** Begins or continues a transaction, and leaves it open. */
   #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
     // Always use a savepoint for a batch of one entry. That entry may be a slow write, which a leader applies alone. Without a
     // savepoint, a failure would run the write a second time, and its client has no time for that.
@@ -233,7 +288,7 @@ export class StateMachine {
       this.#applied.index < this.#carefulUntil ||
       // Also use savepoints if ANALYZE is allowed, because a rollback does not undo its effect on the query planner.
       entries.some(({ data }) => data.length > 0 && rulesOf(data[0]).keepsStatistics);
-    guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
+    if (this.#uncommitted.length === 0) guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
     this.#mustCommit = false;
     const outcomes: StatementOutcome[] = [];
     for (let at = 0, bytes = 0; at < entries.length && bytes < LARGE_ANSWERS_BYTES && !this.#mustCommit; at++) {
@@ -300,6 +355,7 @@ export class StateMachine {
     if (changesSchema) this.#rowIds.withdraw();
     const reserved = changesSchema ? this.#schemaCheck.reservedNames() : undefined;
     const { guardsEveryRow, keepsStatistics, visibleFormat } = this.#connection.policy.rules;
+    this.#hasNewSchema ||= changesSchema;
     this.#mustCommit ||= changesSchema && keepsStatistics;
     let showsOtherFormat = false;
     try {

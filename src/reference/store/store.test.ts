@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AssertionError } from '../../runtime/assert.ts';
 import { sleep, systemClock } from '../../runtime/clock.ts';
@@ -364,4 +365,56 @@ test('when a node is killed its readers end too, also one that is busy', { tags:
   node.kill('SIGKILL');
   await once(node, 'exit');
   await until(() => !readers.some((id) => isRunning(id, 0)));
+});
+
+describe('a store that delays commits', () => {
+  let clock: VirtualClock;
+  let other: DatabaseSync;
+  /** Counts the rows that a crash of the process would leave. */
+  const committedRows = () => other.prepare('select count(*) count from t').get()?.['count'];
+  const insert = (count = 1) => store.apply(Array.from({ length: count }, () => entry('insert into t values (1)')));
+
+  beforeEach(async () => {
+    await store.close();
+    clock = new VirtualClock();
+    store = await openStore({ path: join(folder, 'state.db'), clock, delaysCommits: true });
+    await store.apply([entry('create table t (a); create table ids (id integer primary key autoincrement, v unique)')]);
+    other = new DatabaseSync(join(folder, 'state.db'), { readOnly: true });
+    await insert();
+    await insert(2);
+    expect(committedRows()).toBe(0);
+    return () => other.close();
+  });
+
+  test.each<[string, () => unknown]>([
+    ['a read', () => store.prepareRead()],
+    ['a sync', () => store.sync()],
+    ['a copy', () => store.copyTo(join(folder, 'copy.db'))],
+    ['a digest', () => store.digestInBackground()],
+    ['a trial run', () => store.rehearse('delete from t', [], PATIENT)],
+    ['closing', () => store.close()],
+    ['a change of the schema', () => store.apply([entry('create table u (a)')])],
+    ['many bytes', () => store.apply([entry(`insert into ids (v) values ('${'x'.repeat(300_000)}')`)])],
+    [
+      'a batch that is undone',
+      () => store.apply([entry('insert into ids (v) values (1)'), entry('insert into nowhere values (1)')]),
+    ],
+    [
+      'a table without ids',
+      () => store.apply([entry(`insert or ignore into ids values (1, 1), (${2n ** 63n - 1n}, 1), (null, 2)`)]),
+    ],
+  ])('commits every answered entry for %s', async (_, act) => {
+    await act();
+    expect(committedRows()).toBe(3);
+  });
+
+  test('commits at once while reads come, and delays again when they have stopped', async () => {
+    await store.prepareRead();
+    await insert();
+    expect([committedRows(), store.prepareRead()]).toEqual([4, undefined]);
+    await insert();
+    clock.advance(1_000);
+    await insert();
+    expect(committedRows()).toBe(5);
+  });
 });

@@ -48,6 +48,11 @@ export interface Store {
    */
   apply(entries: readonly AppliedEntry[]): Promise<StatementOutcome[]>;
   /**
+   * Lets `readers` and `lookups` see everything applied. Call it before each read of a store with `delaysCommits`. Returns
+   * undefined if there is nothing to wait for. Rejects like `apply`.
+   */
+  prepareRead(): Promise<void> | undefined;
+  /**
    * Makes everything applied durable. Resolves to the last index that no loss of power can undo.
    * Rejects with the file system's error. Then nobody knows what is durable, so the store must not
    * be used again.
@@ -89,12 +94,23 @@ export interface StoreOptions {
   /** The database file. Created if missing, in a folder that must exist. */
   readonly path: string;
   readonly clock?: Clock;
+  /**
+   * Whether calls of `apply` share a transaction while nobody reads. A commit writes at least three pages, however small its
+   * entries are. After a crash, the caller must apply the entries after `appliedIndex` again. Default false.
+   */
+  readonly delaysCommits?: boolean;
   /** Only for known-bad nodes in tests: see StateMachineOptions. */
   readonly forgetsWrites?: boolean;
 }
 
 /** Pages copied per step: about 4 MB, in a libuv thread. */
 const COPIED_PAGES = 1_000;
+
+/**
+ * For this long after a read, every batch is committed at once, so that further reads do not wait for the writer's thread. The
+ * time was chosen: a longer one lets rare reads cause many commits.
+ */
+const READS_EXPECTED_MS = 50;
 
 /**
  * Upgrades a file of an earlier format in place. Its `applied` then has term 0, and a checksum that
@@ -108,29 +124,34 @@ const COPIED_PAGES = 1_000;
  * await store.close();
  * ```
  */
-export async function openStore({ path, clock = systemClock, forgetsWrites = false }: StoreOptions): Promise<Store> {
+export async function openStore(options: StoreOptions): Promise<Store> {
+  const { path, clock = systemClock, delaysCommits = false, forgetsWrites = false } = options;
   const file = resolve(path);
   const head = headOfStore(file);
   if (head !== undefined && !isKnownFormat(head.format)) throw otherFormat(head.format);
   if (head !== undefined && head.format !== FORMAT) migrateStore(file, (index) => ({ index, term: 0, checksum: 0 }));
-  return new FileStore(await openDatabase(file, forgetsWrites), { path: file, clock, forgetsWrites });
+  return new FileStore(await openDatabase(file, forgetsWrites), { path: file, clock, delaysCommits, forgetsWrites });
 }
 
 class FileStore implements Store {
   readonly #file: string;
   readonly #clock: Clock;
+  readonly #delaysCommits: boolean;
   readonly #forgetsWrites: boolean;
   readonly #live = new Set<ProcessReader>();
   #database: OpenDatabase;
   #closed = false;
+  #wasReadSinceApply = false;
+  #readsExpectedUntilMs = -Infinity;
   #rehearsing: ProcessReader | undefined;
   /** Settles when no replacement is in progress. */
   #replacing: Promise<void> = Promise.resolve();
 
-  constructor(database: OpenDatabase, { path, clock, forgetsWrites }: Required<StoreOptions>) {
+  constructor(database: OpenDatabase, { path, clock, delaysCommits, forgetsWrites }: Required<StoreOptions>) {
     this.#database = database;
     this.#file = path;
     this.#clock = clock;
+    this.#delaysCommits = delaysCommits;
     this.#forgetsWrites = forgetsWrites;
   }
 
@@ -161,19 +182,29 @@ class FileStore implements Store {
   }
 
   apply(entries: readonly AppliedEntry[]): Promise<StatementOutcome[]> {
-    return this.#database.writer.apply(entries);
+    const nowMs = this.#clock.now();
+    if (this.#wasReadSinceApply) this.#readsExpectedUntilMs = nowMs + READS_EXPECTED_MS;
+    this.#wasReadSinceApply = false;
+    return this.#database.writer.apply(entries, this.#delaysCommits && nowMs >= this.#readsExpectedUntilMs);
+  }
+
+  prepareRead(): Promise<void> | undefined {
+    this.#wasReadSinceApply = true;
+    return this.#database.writer.commit();
   }
 
   async sync(): Promise<number> {
     await this.#replacing;
     const { writer, log } = this.#database;
     const { index } = writer.applied;
+    await writer.commit();
     await log.datasync();
     return index;
   }
 
   async copyTo(to: string): Promise<Applied> {
     await this.#replacing;
+    await this.#database.writer.commit();
     const connection = new SqlConnection(this.#file, { readOnly: true });
     try {
       // One transaction for all steps. Otherwise the copy would start again after every write.
@@ -202,6 +233,7 @@ class FileStore implements Store {
 
   async rehearse(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<void> {
     if (this.#closed) throw new StoreClosedError('the store is closed');
+    await this.#database.writer.commit();
     if (this.#rehearsing?.usable !== true)
       this.#rehearsing = await ProcessReader.start(this.#file, this.#clock, this.#onStart, 'rehearse');
     await this.#rehearsing.query(sql, params, options);

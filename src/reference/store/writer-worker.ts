@@ -12,14 +12,15 @@ import { encodeOutcomes } from './outcome.ts';
 import { StateMachine } from './state-machine.ts';
 
 export type WriterRequest =
-  | { readonly type: 'apply'; readonly batch: Uint8Array }
+  | { readonly type: 'apply'; readonly batch: Uint8Array; readonly mayDelayCommit: boolean }
   | { readonly type: 'digest' | 'background-digest' }
-  | { readonly type: 'close' };
+  | { readonly type: 'commit' | 'close' };
 
 /** Answers come in the order of the requests, except for background digests. */
 export type WriterAnswer =
   | { readonly type: 'ready'; readonly applied: Applied }
-  | { readonly type: 'applied'; readonly applied: Applied; readonly outcomes: Uint8Array }
+  | { readonly type: 'applied'; readonly applied: Applied; readonly isCommitted: boolean; readonly outcomes: Uint8Array }
+  | { readonly type: 'committed' }
   | { readonly type: 'digest' | 'background-digest'; readonly digest: string }
   | { readonly type: 'closed' }
   | { readonly type: 'failed'; readonly message: string };
@@ -52,15 +53,21 @@ function beginDigest(): void {
 function serve(machine: StateMachine, request: WriterRequest): WriterAnswer | undefined {
   switch (request.type) {
     case 'apply': {
-      const outcomes = encodeOutcomes(machine.apply(readBatch(request.batch)));
-      return { type: 'applied', applied: machine.applied, outcomes };
+      const outcomes = encodeOutcomes(machine.apply(readBatch(request.batch), request.mayDelayCommit));
+      const { applied, committedIndex } = machine;
+      return { type: 'applied', applied, isCommitted: committedIndex === applied.index, outcomes };
     }
+    case 'commit':
+      machine.commit();
+      return { type: 'committed' };
     case 'digest':
       return { type: 'digest', digest: machine.digest() };
     case 'background-digest':
+      machine.commit();
       beginDigest();
       return undefined;
     case 'close':
+      machine.commit();
       machine.close();
       port.close();
       return { type: 'closed' };

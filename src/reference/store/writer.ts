@@ -30,6 +30,9 @@ export class Writer {
   readonly #exited: Promise<void>;
   #digesting: Waiting | undefined;
   #applied = NOTHING_APPLIED;
+  /** Whether other connections can see every batch that has been answered. */
+  #isCommitted = true;
+  #committing: Promise<void> | undefined;
   #failure: Error | undefined;
 
   private constructor(path: string, forgetsWrites: boolean) {
@@ -67,7 +70,7 @@ export class Writer {
   }
 
   /** Several batches may be in progress. See Store.apply. */
-  async apply(entries: readonly AppliedEntry[]): Promise<StatementOutcome[]> {
+  async apply(entries: readonly AppliedEntry[], mayDelayCommit: boolean): Promise<StatementOutcome[]> {
     this.#bytes.reset();
     this.#bytes.varint(entries.length);
     for (const { index, term = 0, data, awaited = true } of entries) {
@@ -76,10 +79,19 @@ export class Writer {
       this.#bytes.byte(awaited ? 1 : 0);
       this.#bytes.blob(data);
     }
-    const answer = await this.#request({ type: 'apply', batch: this.#bytes.finish() });
+    const answer = await this.#request({ type: 'apply', batch: this.#bytes.finish(), mayDelayCommit });
     assert(answer.type === 'applied', `the answer to a batch is 'applied', not '${answer.type}'`);
     this.#applied = answer.applied;
     return decodeOutcomes(answer.outcomes);
+  }
+
+  /** Resolves when other connections can see every batch that has been answered. Returns undefined if they can already. */
+  commit(): Promise<void> | undefined {
+    if (this.#isCommitted) return undefined;
+    // Closing commits too.
+    if (this.#failure instanceof StoreClosedError) return this.#exited;
+    // The thread answers in order, so a commit without an answer comes after every batch with one.
+    return (this.#committing ??= this.#request({ type: 'commit' }).then(() => {}));
   }
 
   async digest(): Promise<string> {
@@ -131,6 +143,11 @@ export class Writer {
       this.#digesting?.resolve(answer);
       this.#digesting = undefined;
       return;
+    }
+    if (answer.type === 'applied') this.#isCommitted = answer.isCommitted;
+    if (answer.type === 'committed') {
+      this.#isCommitted = true;
+      this.#committing = undefined;
     }
     const next = this.#waiting.shift();
     assert(next !== undefined, `the writer answered '${answer.type}', but nothing was asked`);
