@@ -98,7 +98,7 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toContain('Medians of 3 rounds of 6 s');
   expect(text).toMatch(/windtunnel +20,000 \(10,000 – 30,000\) +– +500us/);
   expect(text).toMatch(/wrk +35,000 .*INVALID in 1/);
-  expect(text).toMatch(/reads, 64 clients +windtunnel +3,350 +19.0ms +– +512us\n +etcd +3,350/);
+  expect(text).toMatch(/reads, 64 clients +windtunnel +3,350 +19.0ms +– +512us +–\n +etcd +3,350/);
   expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
 });
 
@@ -141,4 +141,23 @@ test('the limit is the resource that is used most, if it is nearly used up', () 
 test('a ratio leaves out the rounds in which a value is missing or not positive', () => {
   expect(estimateRatio([6, -1, -8, 5, 7], [3, 2, -1, 0])).toEqual({ estimate: expect.closeTo(2), interval: undefined });
   expect(estimateRatio([-1], [2])).toBeUndefined();
+});
+
+test('the bytes to disk of each store are printed, and written into the page', () => {
+  const peers = [
+    { peer: 'windtunnel', rounds: [{ perSecond: 900, diskBytes: 12 << 10 }] },
+    { peer: 'etcd', rounds: [{ perSecond: 800, diskBytes: 20 << 10 }] },
+  ];
+  const result: PeersResult = {
+    schema: 'windtunnel-peers',
+    schemaVersion: 1,
+    startedAt: '2027-01-01T00:00:00Z',
+    machine: { cpuModel: 'any', cores: 2, platform: 'linux', nodeVersion: '26' },
+    seconds: 1,
+    versions: {},
+    contests: [{ loop: 'closed', operation: 'write', n: 1, peers }],
+  };
+  expect(peersText(result)).toMatch(/bytes to disk.*\n.*windtunnel.* 12(\.0)? ?KiB\s*\n.*etcd.* 20(\.0)? ?KiB/);
+  const page = withResult('<!-- stores -->\n<!-- /stores -->', result, 'result.json');
+  expect(page).toMatch(/\| writes, 1 client \| 12(\.0)? ?KiB \| 20(\.0)? ?KiB \|/);
 });

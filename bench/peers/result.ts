@@ -19,6 +19,11 @@ const measurement = z.strictObject({
     .min(0)
     .optional()
     .describe('CPU time for one operation, microseconds: of the generator, or of all nodes of a store'),
+  diskBytes: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('Bytes that the kernel charges all nodes of a store for one operation, as written to disk'),
   memoryBytes: z.number().min(0).optional().describe('Peak resident memory of a run with one request'),
   allocatedBytes: z.number().min(0).optional().describe('Bytes that one request allocates on the heap; of the parts of a flow'),
   cores: z
@@ -207,10 +212,14 @@ function storeLines(contests: readonly Contest[]): string[] {
         ({ processorUs }) => processorUs,
         (us) => formatDuration(us / 1_000),
       ),
+      spread(rounds, ({ diskBytes }) => diskBytes, formatBytes),
       problems(rounds),
     ]),
   );
-  return lines([['', '', 'operations/s', 'p50', 'p99', 'CPU time of the nodes, each', ''], ...rows], 'llrrrrl');
+  return lines(
+    [['', '', 'operations/s', 'p50', 'p99', 'CPU time of the nodes, each', 'bytes to disk, each', ''], ...rows],
+    'llrrrrrl',
+  );
 }
 
 function lines(rows: readonly (readonly string[])[], align: string): string[] {

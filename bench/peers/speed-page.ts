@@ -1,6 +1,6 @@
 // Makes the parts of docs/performance.md that come from a result.
 
-import { formatRate } from '../../src/runtime/numbers.ts';
+import { formatBytes, formatRate } from '../../src/runtime/numbers.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { goalRows, rateRatioText } from './ratios.ts';
 import {
@@ -88,7 +88,7 @@ The clients differ. Ours puts waiting requests into one message, while etcd gets
 
 ${markdown([['load', 'CPU time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
 
-### How the cost grows
+${diskPart(stores)}### How the cost grows
 
 ![Operations per second and CPU time per operation, by clients, size of the values and nodes](performance.svg)
 
@@ -99,6 +99,24 @@ More clients make an operation cheaper, because they share messages, syncs and t
 The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core, and nodes and generator together can use all. If nothing reaches that share, the processes also wait for the disk or for each other.
 
 ${markdown([heading, ...stores.map((contest) => usageOf(contest, machine.cores))])}
+`;
+}
+
+/** Returns a section with the bytes to disk, or nothing if the result has none. */
+function diskPart(stores: readonly Contest[]): string {
+  const rows: string[][] = [];
+  for (const contest of stores) {
+    const bytes = ['windtunnel', 'etcd'].map((name) => medianIn(contest, name, (one) => one.diskBytes));
+    if (contest.operation === 'read' || bytes.every(Number.isNaN)) continue;
+    rows.push([titleOf(contest), ...bytes.map((each) => (Number.isNaN(each) ? '–' : formatBytes(each)))]);
+  }
+  if (rows.length === 0) return '';
+  return `### Bytes to disk
+
+These are the bytes that Linux charges all nodes for one operation. A durable write needs one synced page of 4 KiB on each node, unless writes share their syncs.
+
+${markdown([['load', 'ours', 'etcd'], ...rows])}
+
 `;
 }
 

@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runLoads } from '../../src/harness/load/users/run-loads.ts';
+import { diskOf } from '../../src/harness/observe/resources/proc-files.ts';
 import { LatencyHistogram } from '../../src/harness/result/statistics/histogram.ts';
 import { etcd, reference, type System } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
@@ -18,6 +19,7 @@ import { launchProcesses } from '../../src/harness/systems/kinds/reference/as-pr
 import { connectDrivers } from '../../src/harness/load/generators/connect.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { Random } from '../../src/runtime/random.ts';
+import { sum } from '../../src/runtime/sum.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 import { mainThreadTimeOf, processorTimeOf } from './processor-time.ts';
 import { addRound, type Contest, type Measurement, titleOf } from './result.ts';
@@ -150,6 +152,11 @@ function watchCores(processes: readonly number[]) {
   };
 }
 
+/** Returns the bytes that the kernel has charged these processes for writing to disk. All writing happens in a node's own process. */
+function writtenBy(processes: readonly number[]): number {
+  return sum(processes, (pid) => diskOf(pid)?.written ?? NaN);
+}
+
 async function start(name: Store['name'], nodes: number, folder: string): Promise<Store> {
   const options = {
     systemId: `peers-${name}`,
@@ -192,7 +199,10 @@ async function measure({ name, system, cluster, processes }: Store, contest: Con
   const target = await connectDrivers({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random, tracer });
   const times = new LatencyHistogram();
   const failures = new Map<string, number>();
-  const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => watchCores(processes));
+  const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => ({
+    coresAfter: watchCores(processes),
+    writtenBefore: writtenBy(processes),
+  }));
   try {
     await runLoads({
       scenario,
@@ -212,13 +222,16 @@ async function measure({ name, system, cluster, processes }: Store, contest: Con
         dropped() {},
       },
     });
-    const cores = (await lead)(seconds);
+    const { coresAfter, writtenBefore } = await lead;
+    const cores = coresAfter(seconds);
+    const diskBytes = (writtenBy(processes) - writtenBefore) / times.count;
     const [p50, p99] = [times.percentile(50), times.percentile(99)];
     return {
       perSecond: times.count / seconds,
       ...(p50 !== undefined && { p50Ms: p50 / 1_000 }),
       ...(p99 !== undefined && { p99Ms: p99 / 1_000 }),
       ...(times.count > 0 && { processorUs: (cores.nodes * seconds * 1e6) / times.count }),
+      ...(Number.isFinite(diskBytes) && { diskBytes }),
       cores,
       ...(failures.size > 0 && { problem: [...failures].map(([code, count]) => `${count} times ${code}`).join(', ') }),
     };
