@@ -85,11 +85,15 @@ function rehearse(connection: SqlConnection, { sql, params }: Read): StatementOu
   }
 }
 
-/** Replicas check each change of the schema. That compiles its triggers, which may take any time, so the trial includes it. */
+/**
+ * Does the work that a change of the schema causes on every replica, and that may take any time. Replicas compile its triggers to
+ * check them, and SQLite compiles every view whenever a replica lists the tables.
+ */
 function checkSchema(connection: SqlConnection, facts: StatementFacts): void {
   const check = new SchemaCheck(connection);
   try {
     check.verify(facts, check.reservedNames());
+    connection.internal('SELECT count(*) FROM temp.pragma_table_list').get();
   } finally {
     check.close();
   }

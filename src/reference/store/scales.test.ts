@@ -45,12 +45,30 @@ test.each([
   expect(scales.weigh(sql)).toBe('light');
 });
 
-test.each(['create table u (a)', 'create view w as select a from t', 'insert into t values (1, 1); create table u (a unique)'])(
-  '%s changes how others are weighed',
+test.each(['create table u (a)', 'insert into t values (1, 1); create table u (a unique)'])(
+  '%s changes how others are weighed, and is heavy if a view may need it',
   (sql) => {
+    expect(scales.weigh(sql)).toBe('heavy');
+    write('drop view seen');
+    scales.forget();
     expect(scales.weigh(sql)).toBe('schema');
   },
 );
+
+test.each([
+  'create index i on t (a)',
+  'drop table t',
+  'alter table t add column c default 5',
+  'create view w as select a from t',
+  'create trigger y after delete on kv begin select 1; end',
+  'create table u as select a from t',
+  'create table u (a, b as (a + a))',
+  'create table u (a); insert into t values (1, 1)',
+])('%s is heavy even without views', (sql) => {
+  write('drop view seen');
+  scales.forget();
+  expect(scales.weigh(sql)).toBe('heavy');
+});
 
 test.each([
   'update t set a = (select count(*) from t x, t y)',
@@ -60,10 +78,6 @@ test.each([
   'insert into t select max(position), 1 from lists where key = 1 and value = 2',
   'update t set a = a + 1 where b < 5',
   'delete from t',
-  'create index i on t (a)',
-  'drop table t',
-  'alter table t add column c default 5',
-  'create trigger y after delete on kv begin select 1; end',
   'insert into t values (1, 1); drop view seen',
   'insert into t select * from t',
   'insert into t select max(a), 1 from t group by b',

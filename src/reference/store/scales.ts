@@ -99,6 +99,8 @@ export class Scales {
       steps += ownSteps;
       if (steps > MAX_LIGHT_STEPS) return 'heavy';
       if (!SCHEMA_CHANGES.has(statement.keyword)) continue;
+      // Replicas compile new triggers and all views, also a view whose table was missing until now.
+      if (traits.views.size > 0 || scan(statement.text)[1]?.word !== 'TABLE') return 'heavy';
       // The rest would run under a schema that does not exist yet, so we cannot weigh it.
       return statement === statements.at(-1) ? 'schema' : 'heavy';
     }
@@ -111,9 +113,7 @@ export class Scales {
     const facts = noFacts();
     policy.enter('write', statement, facts);
     try {
-      const program = database.prepare(`EXPLAIN ${statement.text}`).all() as unknown as Instruction[];
-      // A new trigger is compiled when it is applied; see schema-check.ts.
-      return facts.triggeredTables.size > 0 ? Infinity : boundSteps(program);
+      return boundSteps(database.prepare(`EXPLAIN ${statement.text}`).all() as unknown as Instruction[]);
     } catch (error) {
       const { errcode } = error as { errcode?: unknown };
       if (errcode === undefined) throw error;

@@ -418,3 +418,17 @@ describe('a store that delays commits', () => {
     expect(committedRows()).toBe(5);
   });
 });
+
+test.each([
+  ['a view', 'create table t (a)'],
+  ['a trigger', 'create trigger x after insert on u begin select COLUMN; end'],
+])('a trial run includes the time to compile %s', { tags: 'heavy' }, async (_, change) => {
+  // Each level doubles the time to compile the last one.
+  const levels = Array.from({ length: 40 }, (_each, at) => at);
+  const nested = levels.reduce((inner) => `(select a + a a from ${inner})`, 'u');
+  const views = levels.map((at) => `create view v${at + 1} as select a + a a from v${at}`).join(';');
+  await store.apply([entry(`create table u (a); create view v0 as select a from t; ${views}`)]);
+  await expect(store.rehearse(change.replace('COLUMN', `a from ${nested}`), [], { timeoutMs: 200 })).rejects.toThrow(
+    ReadTimeoutError,
+  );
+});
