@@ -15,7 +15,9 @@ import { ByteReader, ByteWriter } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
 import { writeOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
+import type { StatementFacts } from './policy.ts';
 import { type Read, READER_ANSWER } from './reader-protocol.ts';
+import { SCHEMA_CHANGES, SchemaCheck } from './schema-check.ts';
 import { runScript } from './script.ts';
 
 /** Not standard output, because Node makes that non-blocking as soon as a second thread starts. */
@@ -70,12 +72,30 @@ function rehearse(connection: SqlConnection, { sql, params }: Read): StatementOu
   const budget = newBudget();
   connection.internal('BEGIN IMMEDIATE').run();
   try {
-    const outcome = runScript(sql, params, (statement, its) => connection.run(statement, its, 'write', budget).result);
+    const outcome = runScript(sql, params, (statement, its) => {
+      const { result, facts } = connection.run(statement, its, 'write', budget);
+      if (SCHEMA_CHANGES.has(statement.keyword)) checkSchema(connection, facts);
+      return result;
+    });
     return outcome.ok ? { ok: true, results: [] } : outcome;
   } finally {
     // SQLite has already rolled back after some failures.
     if (connection.database.isTransaction) connection.internal('ROLLBACK').run();
     connection.forgetPrepared();
+  }
+}
+
+/**
+ * Does the work that a change of the schema causes on every replica, and that may take any time. Replicas compile its triggers to
+ * check them, and SQLite compiles every view whenever a replica lists the tables.
+ */
+function checkSchema(connection: SqlConnection, facts: StatementFacts): void {
+  const check = new SchemaCheck(connection);
+  try {
+    check.verify(facts, check.reservedNames());
+    connection.internal('SELECT count(*) FROM temp.pragma_table_list').get();
+  } finally {
+    check.close();
   }
 }
 
