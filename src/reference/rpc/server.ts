@@ -89,8 +89,6 @@ export class ListenError extends ExpectedError {
 // Silence grpc-js, which would log the errors that it also reports to us. GRPC_VERBOSITY turns its log on.
 if (process.env['GRPC_VERBOSITY'] === undefined) setLogVerbosity(logVerbosity.NONE);
 
-/** Needed for batches of entries between peers. Everything else is far smaller. */
-
 export const SERVER_OPTIONS = {
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
   'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
