@@ -16,6 +16,9 @@ export const fault = anyKind(TIMES).transform(
 /** Schema of a fault that the nemesis (the schedule of random faults) may choose. */
 export const faultTemplate = anyKind(WEIGHT).transform((input) => input as UntimedFault & { readonly weight: number });
 
+/** Schema of a fault that a test begins and ends itself. */
+export const untimedFault = anyKind({}).transform((input) => input as UntimedFault);
+
 /** Returns a schema that accepts a fault of any registered kind. @param common options that all kinds have */
 function anyKind(common: z.ZodRawShape) {
   return faultKinds.schema(

@@ -22,6 +22,8 @@ import { checkLoadFiles } from './data-consistency.ts';
 import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
 import { workloadKind, workloadKinds } from '../workloads/registry.ts';
+import { peek } from '../../runtime/peek.ts';
+import type { System } from '../systems/registry.ts';
 import { validateScenario } from './validate.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 import { isVariant, varied } from './variant.ts';
@@ -43,13 +45,14 @@ export async function listScenarios(folder: string): Promise<string[]> {
 /**
  * Loads and validates scenarios, in the given order. A name stands for a module in `folder`.
  * Anything with a '/' or an ending such as .ts or .js is a path relative to the working directory.
+ * @param system for the files that name no system. Default: the reference cluster
  * @throws ScenarioError for unknown names, modules that fail or have no default export, invalid
  * scenarios, wrong gRPC methods or requests, and two scenarios with the same name
  */
-export async function loadScenarios(names: readonly string[], folder: string): Promise<ValidScenario[]> {
+export async function loadScenarios(names: readonly string[], folder: string, system?: System): Promise<ValidScenario[]> {
   const scenarios: ValidScenario[] = [];
   for (const name of names) {
-    const scenario = await (isPath(name) ? loadScenarioFile(resolve(name), name) : loadNamed(name, folder));
+    const scenario = await (isPath(name) ? loadScenarioFile(resolve(name), name, system) : loadNamed(name, folder));
     if (scenarios.some((other) => other.name === scenario.name))
       throw new ScenarioError([
         `two scenarios are called '${scenario.name}'; rename one, so that their results can be told apart`,
@@ -76,9 +79,10 @@ async function loadNamed(name: string, folder: string): Promise<ValidScenario> {
 }
 
 /** @param origin what messages call the file @throws ScenarioError */
-export async function loadScenarioFile(path: string, origin: string): Promise<ValidScenario> {
+export async function loadScenarioFile(path: string, origin: string, system?: System): Promise<ValidScenario> {
   const { exported, basedOn, script } = await importScenario(path, origin);
-  const scenario = await acceptScenario(exported, origin, path, basedOn);
+  const lacksSystem = system !== undefined && ['system', 'target', 'cluster'].every((option) => peek(exported, option) === undefined);
+  const scenario = await acceptScenario(lacksSystem ? { ...(exported as object), system } : exported, origin, path, basedOn);
   return script === undefined ? scenario : { ...scenario, script };
 }
 

@@ -1,6 +1,6 @@
 // Scenarios as plain data, with defaults and durations in milliseconds, as written to run.json.
 
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { AnyLoad } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import type { ValidCheck } from '../workloads/checks.ts';
@@ -16,9 +16,12 @@ import type { ValidBackground } from './background-options.ts';
 
 declare const checked: unique symbol;
 
+/** Name of the temporary module of a scenario that stands in a test. */
+export const INLINE_MODULE = 'scenario-of-a-test.mjs';
+
 /** Returns the folder for a scenario's relative paths. `module` is its file, if it has one. */
 export function folderOf(module: string | undefined): string {
-  return module === undefined ? process.cwd() : dirname(module);
+  return module === undefined || basename(module) === INLINE_MODULE ? process.cwd() : dirname(module);
 }
 
 /**

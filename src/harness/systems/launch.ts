@@ -15,7 +15,8 @@ export async function launch(system: SystemData, context: LaunchContext): Promis
   const launched = await systemKind(system).launch(system, context);
   const { name, offers, isLaunched } = factsOf(system);
   const onRequest: Partial<Record<Part, boolean>> = {
-    network: context.packetFaults !== undefined,
+    // A running system gets a switch only for faults, and not to count its traffic.
+    network: context.packetFaults !== undefined && (isLaunched || context.faults?.some(({ needs }) => needs.includes('network')) === true),
     proxies: context.needsLinks === true,
     requests: context.callReading?.includesLoad === true,
   };

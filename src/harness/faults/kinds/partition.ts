@@ -4,7 +4,7 @@ import { PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS } from '../../systems/netw
 import { beginBlockage } from '../network/blockage.ts';
 import type { Side } from '../fault-kind.ts';
 import { defineNetworkFault } from '../network/network-fault.ts';
-import { FEWEST_MEMBERS, planPartition, SHAPES } from '../network/partition-shape.ts';
+import { FEWEST_MEMBERS, planBetween, planPartition, SHAPES } from '../network/partition-shape.ts';
 import { chooseMembers, onlyService, roleSelectors, type Selector, selectorProblems, servicesOf } from '../members/selector.ts';
 import { bothSides, memberSelector, sideProblems } from '../network/traffic-options.ts';
 import { trafficBetween } from '../network/traffic.ts';
@@ -37,7 +37,7 @@ export const partition = defineNetworkFault({
     target: memberSelector<Selector>().optional(),
     /**
      * The target's traffic that the shape `one-way` blocks. `outgoing`: it hears, but is not heard. `incoming`: it
-     * sends, but does not hear. Default 'outgoing'.
+     * sends, but does not hear. Default 'outgoing'. With `between`, it blocks only that traffic of the first side.
      * @remarks The proof says how many bytes passed the other way. With `mode: 'cut'`, connections break in both
      * directions.
      */
@@ -46,7 +46,8 @@ export const partition = defineNetworkFault({
     clients: trueOrFalse().default(false),
   })),
   subject({ between, shape = '', target = 'leader', direction }) {
-    if (between !== undefined) return between.join(' and ');
+    if (between !== undefined && direction === undefined) return between.join(' and ');
+    if (between !== undefined) return `one-way from ${(direction === 'incoming' ? between.toReversed() : between).join(' to ')}`;
     return shape === 'one-way' ? `one-way ${direction === 'incoming' ? 'to' : 'from'} ${target}` : shape;
   },
   selectors({ between, shape = '', service, target = 'leader' }) {
@@ -57,7 +58,7 @@ export const partition = defineNetworkFault({
 
   problems(path, { between, shape, service, target, direction, clients }, everybody) {
     if (between !== undefined) {
-      const others = { shape, service, target, direction, clients: clients || undefined };
+      const others = { shape, service, target, clients: clients || undefined };
       const without = Object.entries(others).flatMap(([option, value]) =>
         value === undefined
           ? []
@@ -66,11 +67,11 @@ export const partition = defineNetworkFault({
       return [...without, ...sideProblems(`${path}.between`, between, everybody)];
     }
     if (shape === undefined) {
-      if (direction !== undefined) return [`${path}.direction requires shape: 'one-way'`];
+      if (direction !== undefined) return [`${path}.direction requires shape: 'one-way', or \`between\``];
       const example = target === 'leader' ? 'isolate-leader' : 'halves';
       return [`${path} must say who is cut off: between: ['load', '${everybody[0]?.id}'], or shape: '${example}'`];
     }
-    const members = divided(service, everybody);
+    const members = divided({ shape, service, target }, everybody);
     if (members === undefined) {
       const services = servicesOf(everybody).join(', ');
       return service === undefined
@@ -101,11 +102,10 @@ export const partition = defineNetworkFault({
     const { options, system, everybody, random } = context;
     const { between, shape, service, mode, target = 'leader', direction, clients } = options;
     if (between !== undefined || shape === undefined) {
-      const { members, directions: blocked, sides } = trafficBetween(between ?? ['', ''], context);
-      const description = `nothing goes between ${sides.join(' and ')}`;
-      return { ...(await beginBlockage({ description, blocked, mode }, context)), members };
+      const traffic = trafficBetween(between ?? ['', ''], context);
+      return { ...(await beginBlockage({ ...planBetween(traffic, direction), mode }, context)), members: traffic.members };
     }
-    const members = divided(service, everybody) ?? [];
+    const members = divided(options, everybody) ?? [];
     const plan = planPartition({
       shape,
       members: members.map(({ id }) => id),
@@ -136,8 +136,13 @@ function everyPartition(everybody: readonly Member[]): Record<string, unknown>[]
   return [...shapes, ...pairs.map((between) => ({ between }))].flatMap((each) => [each, { ...each, mode: 'cut' }]);
 }
 
-function divided(service: string | undefined, everybody: readonly Member[]): readonly Member[] | undefined {
-  if (service === undefined) return onlyService(everybody);
+/** Returns the members that a shape divides. A target that has no peers in its service is cut off from the other services. */
+function divided(
+  { shape, service, target }: { shape?: string | undefined; service?: string | undefined; target?: string | undefined },
+  everybody: readonly Member[],
+): readonly Member[] | undefined {
+  const isAlone = everybody.filter((member) => member.service === target).length === 1;
+  if (service === undefined) return shape === 'one-way' && isAlone ? everybody : onlyService(everybody);
   const members = everybody.filter((member) => member.service === service);
   return members.length === 0 ? undefined : members;
 }

@@ -60,7 +60,7 @@ const BUILT_IN = [
   delayPackets,
 ] as const;
 
-type BuiltIn = FaultInput<(typeof BUILT_IN)[number]>;
+export type BuiltIn = FaultInput<(typeof BUILT_IN)[number]>;
 type OwnKind<Kind extends string> = Kind extends BuiltIn['kind'] ? never : Kind;
 
 /** A user-defined fault, whose kind the scenario's file exports. Its options are checked when the file is loaded. */

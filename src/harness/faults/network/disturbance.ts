@@ -9,7 +9,7 @@ import {
   directionKey,
   type LinkRule,
 } from '../../links/rule.ts';
-import { type Evidence, evidence } from '../proofs/evidence.ts';
+import { type Evidence, remark } from '../proofs/evidence.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 
 /**
@@ -71,14 +71,12 @@ export async function disturb(
   };
 }
 
+export const NO_EARLIER_TRAFFIC: Evidence = { holds: false, text: 'nothing had been sent that way before the fault' };
+
 /** Evidence that there was traffic to disturb. */
 export function demandBefore(readings: readonly DirectionReading[]): Evidence {
   const bytes = totalBefore(readings, 'bytesForwarded');
-  return evidence(
-    bytes > 0,
-    `${plural(bytes, 'byte')} had been sent that way before the fault`,
-    'nothing had been sent that way before the fault',
-  );
+  return bytes > 0 ? remark(`${plural(bytes, 'byte')} had been sent that way before the fault`) : NO_EARLIER_TRAFFIC;
 }
 
 /** Keeps only one of the directions A to B and B to A, because the same connection carries both. */

@@ -2,7 +2,7 @@ import { majorityOf } from '../../../runtime/majority.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { CLIENT, type Direction } from '../../links/rule.ts';
-import { bothWays } from './traffic.ts';
+import { bothWays, type Traffic } from './traffic.ts';
 
 export const SHAPES = ['halves', 'majority', 'minority', 'isolate-leader', 'majorities-ring', 'bridge', 'one-way'] as const;
 export type PartitionShape = (typeof SHAPES)[number];
@@ -65,6 +65,17 @@ export function planPartition(request: PartitionRequest): PartitionPlan {
     case 'majorities-ring':
       return ring(request);
   }
+}
+
+/** Decides which directions a partition between two sides blocks. @param direction of the first side. Default: both */
+export function planBetween({ directions, sides }: Traffic, direction: PartitionRequest['direction']): Omit<PartitionPlan, 'members'> {
+  const [first, second] = sides;
+  if (direction === undefined) return { description: `nothing goes between ${first} and ${second}`, blocked: directions };
+  // Each pair is listed from the first side, and then back.
+  const outgoing = directions.filter((_, at) => at % 2 === 0);
+  const incoming = directions.filter((_, at) => at % 2 === 1);
+  if (direction === 'incoming') return { description: `nothing from ${second} reaches ${first}`, blocked: incoming, open: outgoing };
+  return { description: `nothing from ${first} reaches ${second}`, blocked: outgoing, open: incoming };
 }
 
 function leaderOf({ leader, shape }: PartitionRequest): string {

@@ -11,6 +11,7 @@ import { withOldNames } from '../old-names.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
 import { faultKind, isBuiltIn } from '../kinds/registry.ts';
 import { chooseMembers, findUnknownLeader, leaderMeant, meansLeader, ROLE_ADVICE, serviceMeant } from '../members/selector.ts';
+import { NO_EARLIER_TRAFFIC } from '../network/disturbance.ts';
 import { type LinkScope, type Traffic, trafficBetween, trafficOf } from '../network/traffic.ts';
 
 interface FaultProof {
@@ -59,7 +60,8 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
       await begun.end?.();
     },
     async proof() {
-      const all = [loadedBefore(succeeded), ...(await effectOf(begun))];
+      const effect = await effectOf(begun);
+      const all = succeeded === undefined ? effect.filter((each) => each !== NO_EARLIER_TRAFFIC) : [loadedBefore(succeeded), ...effect];
       return {
         proven: all.every(({ holds }) => holds),
         observations: all.map(({ text }) => text),

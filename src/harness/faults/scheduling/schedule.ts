@@ -5,7 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { MemberFailure, FaultWindow, SkippedFault } from '../../result/schema.ts';
 import { type ActiveFault, beginFault, explainNoLeader, lacksLeader, subjectOf } from './begin-fault.ts';
-import type { ValidFault } from '../fault-kind.ts';
+import type { UntimedFault, ValidFault } from '../fault-kind.ts';
 import { successorsBefore } from '../proofs/leaders.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
 import type { FaultSurroundings } from '../proofs/surroundings.ts';
@@ -108,7 +108,7 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
 }
 
 /** Returns the members that a fault acts on. Returns none for a fault on traffic, or if the target matches no member now. */
-function victimsOf(fault: ValidFault, surroundings: FaultSurroundings): readonly string[] {
+export function victimsOf(fault: UntimedFault, surroundings: FaultSurroundings): readonly string[] {
   const { target } = fault;
   if (target === undefined || !isOnMembers(fault)) return [];
   return attempt(() => chooseMembers(target, withPresentMembers(surroundings))) ?? [];

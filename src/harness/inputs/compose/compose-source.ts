@@ -2,7 +2,8 @@
 // each fault, and a crash can be observed on any system. The effect of a network fault can be observed only if the load crosses
 // that network.
 
-import { frontOf, isStorePort } from '../../systems/kinds/compose/front.ts';
+import { frontOf } from '../../systems/kinds/compose/front.ts';
+import { isStorePort } from '../../systems/store-ports.ts';
 import type { ComposeModel } from '../../systems/kinds/compose/model.ts';
 import { longRunning, type ServiceOutline } from '../../systems/kinds/compose/outline.ts';
 import { quote } from '../source/scenario-source.ts';

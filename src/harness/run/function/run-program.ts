@@ -35,7 +35,7 @@ async function carryOut({ scenario, seed = freshSeed(), duration, warmup, system
   if (!Number.isSafeInteger(seed) || seed < 0) throw new ScenarioError([`seed must be a whole number >= 0, not ${seed}`]);
   const isFile = typeof scenario === 'string';
   const [loaded] = isFile
-    ? await loadScenarios([scenario], packageFolder('scenarios'))
+    ? await loadScenarios([scenario], packageFolder('scenarios'), system?.kind === 'external' ? system : undefined)
     : [await acceptScenario(scenario, 'scenario')];
   const [durationMs, warmupMs] = [duration, warmup].map((each) => (each === undefined ? undefined : parseDuration(each)));
   const valid = withOverrides(known(loaded, 'a scenario'), { durationMs, warmupMs, system });

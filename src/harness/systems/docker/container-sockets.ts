@@ -14,6 +14,8 @@ import type { FoundWiring } from './switch-wiring.ts';
 export interface ContainerSocketsOptions {
   readonly engine: ContainerRuntimeClient;
   readonly clock: Clock;
+  /** Whether faults act on the load's connections to published ports, so that those bypass nothing. */
+  readonly isLoadAtMappedPorts: boolean;
   readonly wiring: () => FoundWiring | undefined;
   readonly sampleInSwitch: (request: SampleRequest) => Promise<SocketSample>;
 }
@@ -52,7 +54,7 @@ export class ContainerSockets implements Sockets {
       running.filter(({ member }) => ends.has(member)).map(({ member, pid }) => [member, { root: pid }]),
     );
     const members = await sampleInSwitch({ ...requestOf([...gateways, ...ofMembers]), families });
-    if (!ends.has(CLIENT)) return members;
+    if (!ends.has(CLIENT) || this.#options.isLoadAtMappedPorts) return members;
     if (process.platform !== 'linux')
       return { ...members, unseen: [...members.unseen, 'the sockets of the load, outside Linux'] };
     const load = await thread.sample({ ...requestOf(ofLoad), load: process.pid });

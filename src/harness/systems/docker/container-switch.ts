@@ -1,18 +1,22 @@
 // The `network` part of a system of containers. The switch is a program in a helper container, through which the members' packets
 // are routed. The switch applies network faults to those packets, and reconnects members after a restart.
 
+import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import { RemoteNetwork } from '../../links/remote-links.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { afterRestart } from '../members/launched-system.ts';
 import { LogFile } from '../members/log-file.ts';
 import { readLines } from '../members/output-lines.ts';
 import { endingOf } from '../members/process-handle.ts';
-import { addressFor, type Entrance, type SwitchCommands } from '../network/switch-protocol.ts';
+import { addressFor, describeMissing, type Entrance, type MappedTraffic } from '../network/switch-protocol.ts';
+import type { MissingMechanism, SwitchCommands } from '../network/switch-protocol.ts';
 import type { NetworkControl, ProcessControl } from '../parts.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import type { PacketFaults } from '../system-kind.ts';
@@ -20,7 +24,7 @@ import { CHECK_ENGINE } from '../remedies.ts';
 import type { ContainerHandle } from './container-handle.ts';
 import { ContainerSockets } from './container-sockets.ts';
 import { labelsOf } from './docker-engine.ts';
-import { awaitPublishedPorts } from './published-ports.ts';
+import { awaitPublishedPorts, clientAddresses } from './published-ports.ts';
 import { enginePlace } from './engine-place.ts';
 import { startSwitchContainer } from './switch-container.ts';
 import { findWiring, type FoundWiring } from './switch-wiring.ts';
@@ -39,11 +43,15 @@ export interface ContainerSwitchOptions {
   readonly owner: string;
   readonly members: readonly SwitchedMember[];
   readonly faults: PacketFaults;
+  /** Names of the kernel features that faults may need later. `requireMechanisms` says whether they work. Default: none. */
+  readonly laterMechanisms?: readonly string[] | undefined;
+  /** Whether the containers outlive the switch. Faults then act on their mapped ports, and `stop` restores their routes. */
+  readonly borrows?: boolean;
   readonly seed: number;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Aborts the start of the switch. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const FIRST_ENTRANCE = 20_000;
@@ -55,7 +63,10 @@ const START_TIMEOUT_MS = 180_000;
  */
 const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
+const USE_LINKS = ". To apply faults with proxies instead, give the system network: 'links' in a scenario";
 const LAST_LINES = 5;
+/** Time for restoring the routes of borrowed containers. They work without that too, but keep rules that have no effect. */
+export const RELEASE_TIMEOUT_MS = 10_000;
 
 /** The engine cannot run the switch, or a fault does not work on packets. */
 export class SwitchError extends LaunchError {}
@@ -70,6 +81,8 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   /** Published host:port of each entry in `#entrances`, in the same order. */
   #published: readonly string[] = [];
   #wiring: FoundWiring | undefined;
+  #missing: readonly MissingMechanism[] = [];
+  #clients: readonly string[] | undefined;
   #events: Readable | undefined;
   #lastWiring: Promise<void> = Promise.resolve();
   #isWiringDue = false;
@@ -103,6 +116,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     this.#entrances = entrances;
     this.sockets = new ContainerSockets({
       ...options,
+      isLoadAtMappedPorts: options.borrows === true,
       wiring: () => this.#wiring,
       sampleInSwitch: (request) => this.ask('sockets', request),
     });
@@ -141,25 +155,25 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     this.#events = (await engine.container.dockerode.getEvents({ filters })) as Readable;
     if (this.#isStopping) return void this.#events.destroy();
     void readLines(this.#events, (line) => {
-      if (this.#concerns(jsonObjectIn(line) ?? {})) this.#wireSoon().catch((error: unknown) => fail(errorMessage(error)));
+      if (this.#concerns(jsonObjectIn(line) ?? {})) this.wireSoon().catch((error: unknown) => fail(errorMessage(error)));
     })
       .catch(() => {})
       .then(() =>
         fail(`the Docker engine stopped sending events, so restarted containers could not be reconnected. ${CHECK_ENGINE}`),
       );
     void this.#ended.then(fail);
-    await this.#wireSoon();
+    await this.wireSoon();
   }
 
   /** Wraps `processes`, so that `restart` resolves only when the member is connected to the switch again. */
   following(processes: ProcessControl): ProcessControl {
-    return {
-      ...processes,
-      restart: async (member) => {
-        await processes.restart(member);
-        await this.#wireSoon();
-      },
-    };
+    return afterRestart(processes, () => this.wireSoon());
+  }
+
+  /** @param names some of `laterMechanisms` @throws SwitchError that says which of them the engine lacks */
+  requireMechanisms(names: readonly string[]): void {
+    const missing = this.#missing.filter(({ name }) => names.includes(name));
+    if (missing.length > 0) throw new SwitchError(describeMissing(missing));
   }
 
   override async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
@@ -174,28 +188,34 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
 
   joins({ from, to }: Direction): boolean {
     const [sender, receiver] = [from, to].map((end) => this.#wiring?.running.find(({ member }) => member === end));
-    if (from === CLIENT || to === CLIENT) return ((sender ?? receiver)?.addresses.length ?? 0) > 0;
+    if (from === CLIENT || to === CLIENT) {
+      const exposed = this.#wiring?.exposed[from === CLIENT ? to : from] ?? [];
+      if (this.#options.borrows === true && exposed.length === 0) return false;
+      return ((sender ?? receiver)?.addresses.length ?? 0) > 0;
+    }
     return sender !== undefined && receiver !== undefined && addressFor(sender, receiver) !== undefined;
   }
 
-  /** Stops the switch. Members cannot reach one another afterwards. Never rejects. */
+  /** Stops the switch. Only borrowed containers reach one another afterwards. Never rejects. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.sockets.close();
     this.#events?.destroy();
+    if (this.#options.borrows === true)
+      await withTimeout(this.#options.clock, RELEASE_TIMEOUT_MS, this.ask('release', {}), () => null).catch(() => {});
     this.#handle.kill('SIGKILL');
     await this.#ended;
   }
 
   async #open(): Promise<void> {
-    const { engine, members, faults, seed, clock, signal } = this.#options;
+    const { engine, members, faults, laterMechanisms = [], borrows = false, seed, clock, signal } = this.#options;
     signal?.throwIfAborted();
     const giveUp = (): void => this.#handle.kill('SIGKILL');
     const cancel = clock.schedule(START_TIMEOUT_MS, giveUp);
     signal?.addEventListener('abort', giveUp);
     const plan = { members: members.map(({ id }) => id), entrances: this.#entrances, mechanisms: faults.mechanisms, seed };
     try {
-      await this.ask('start', plan);
+      this.#missing = await this.ask('start', { ...plan, laterMechanisms, borrows });
     } catch (error) {
       if (!this.hasEnded) throw error;
       throw new LaunchError(
@@ -220,7 +240,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   }
 
   /** Schedules reconnecting the containers to the switch. Calls made while that is in progress share the next attempt. */
-  #wireSoon(): Promise<void> {
+  wireSoon(): Promise<void> {
     if (this.#isWiringDue) return this.#lastWiring;
     this.#isWiringDue = true;
     this.#lastWiring = this.#lastWiring.catch(() => {}).then(() => this.#wire());
@@ -228,23 +248,32 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   }
 
   async #wire(): Promise<void> {
-    const { engine, members, clock } = this.#options;
+    const { engine, members, borrows = false, clock } = this.#options;
     this.#isWiringDue = false;
     for (let attempt = 1; !this.#isStopping; attempt++) {
       try {
         const wiring = await findWiring(engine, new Map(members.map(({ id, container }) => [id, container])));
-        await this.ask('wire', { running: wiring.running, others: wiring.others });
+        const mapped = borrows ? await this.#findMapped(wiring) : undefined;
+        await this.ask('wire', { running: wiring.running, others: wiring.others, mapped });
         this.#wiring = wiring;
         return;
       } catch (error) {
         if (attempt === MAX_TRIES)
           throw new LaunchError(
-            `the containers could not be connected to Windtunnel's own container that applies network faults: ${errorMessage(error)}. To apply faults with proxies instead, give the system network: 'links' in a scenario`,
+            `the containers could not be connected to Windtunnel's own container that applies network faults: ${errorMessage(error)}${borrows ? '' : USE_LINKS}`,
             { cause: error },
           );
         await sleep(clock, TRY_AGAIN_MS);
       }
     }
+  }
+
+  async #findMapped({ running, gateways, exposed }: FoundWiring): Promise<MappedTraffic> {
+    // The list only grows, because a container that is down shows no gateway.
+    const known = this.#clients ?? (await clientAddresses(this.#options.engine));
+    this.#clients = [...new Set([...known, ...gateways])].filter((address) => isIPv4(address));
+    const taken = running.flatMap(({ addresses }) => addresses.map(({ address }) => address));
+    return { clients: this.#clients.filter((address) => !taken.includes(address)), ports: exposed };
   }
 
   /**

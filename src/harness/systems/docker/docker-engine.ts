@@ -126,6 +126,11 @@ export function madeFor(engine: ContainerRuntimeClient, systemId: string): Promi
   return labelled(engine, (labels) => own.every(([name, value]) => labels?.[name] === value));
 }
 
+/** Returns the resources of a system with a unique ID, whichever process created them. */
+export function madeByOwner(engine: ContainerRuntimeClient, systemId: string): Promise<Leftover[]> {
+  return labelled(engine, (labels) => labels?.[SYSTEM_LABEL] === systemId);
+}
+
 /** Returns the resources that one harness process created. @param harness the result of its `thisHarness()` */
 export function madeBy(engine: ContainerRuntimeClient, harness: string): Promise<Leftover[]> {
   return labelled(engine, (labels) => labels?.[HARNESS_LABEL] === harness);

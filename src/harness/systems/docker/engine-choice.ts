@@ -57,10 +57,15 @@ export async function chooseEngine(): Promise<void> {
 }
 
 /** Writes the engine that Testcontainers has found into DOCKER_HOST, for child processes. */
-export function passEngineOn({ container: { dockerode } }: ContainerRuntimeClient): void {
+export function passEngineOn(engine: ContainerRuntimeClient): void {
+  Object.assign(process.env, engineVariables(engine));
+}
+
+/** Returns the environment variables that make a child process use this engine. */
+export function engineVariables({ container: { dockerode } }: ContainerRuntimeClient): Record<string, string> {
   const { host, port, socketPath } = dockerode.modem as { host?: string; port?: string; socketPath?: unknown };
-  if (host !== undefined) process.env['DOCKER_HOST'] = `tcp://${host}:${port}`;
-  else if (typeof socketPath === 'string' && process.platform !== 'win32') process.env['DOCKER_HOST'] = `unix://${socketPath}`;
+  if (host !== undefined) return { DOCKER_HOST: `tcp://${host}:${port}` };
+  return typeof socketPath === 'string' && process.platform !== 'win32' ? { DOCKER_HOST: `unix://${socketPath}` } : {};
 }
 
 /** Returns the folder of the TLS certificates, if TLS is on. For `docker`, any non-empty DOCKER_TLS_VERIFY turns TLS on. */

@@ -17,6 +17,9 @@ export type MemberPort = Omit<PublishedPort, 'hosts'>;
 /** The addresses of host.docker.internal in Docker Desktop. */
 export const DESKTOP_HOSTS = ['192.168.65.2', '192.168.65.254'];
 
+/** The address from which Docker Desktop forwards published ports. */
+const DESKTOP_GATEWAY = '192.168.65.1';
+
 const PUBLISHED_WITHIN = { intervalMs: 50, timeoutMs: 10_000 };
 
 /**
@@ -71,6 +74,16 @@ export async function engineAddresses(
     ofMembers: [...gateways, ...DESKTOP_HOSTS, ...outside, ...remote],
     ofLoad: [...own.map(({ address }) => address), ...remote],
   };
+}
+
+/**
+ * Returns the addresses from which a container may see a connection of this machine to a mapped port, besides its gateways. The
+ * engine replaces the sender's address only for connections to its loopback.
+ */
+export async function clientAddresses(engine: ContainerRuntimeClient): Promise<string[]> {
+  const own = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  const outside = own.filter(({ internal }) => !internal).map(({ address }) => address);
+  return (await enginePlace(engine)).kind === 'forwarded' ? [...outside, DESKTOP_GATEWAY] : outside;
 }
 
 /** An engine that has just made a network may list no gateway. The gateway then has the subnet's first address. */

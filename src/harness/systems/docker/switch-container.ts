@@ -4,12 +4,14 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import type { ContainerRuntimeClient } from 'testcontainers';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 import { NOT_EXPOSED } from './hidden-settings.ts';
 import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles } from './switch-files.ts';
+import { undefinedIfMissing } from './switch-wiring.ts';
+import { type FileMount, MountingContainer, planMounts } from './tool-mounts.ts';
 
 export interface SwitchContainerPlan {
   readonly name: string;
@@ -36,9 +38,17 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   const tools = given === undefined ? await toolFiles((await dockerode.version()).Arch) : undefined;
   const image = tools === undefined ? (given ?? DEFAULT_IMAGE) : await makeEmptyImage(engine);
   const [{ bindAddress }, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
-  const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup });
+  const start = (mounts?: readonly FileMount[]): Promise<ContainerHandle> => {
+    const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup, mounts });
+    return ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
+  };
+  const startWithCopies = async (): Promise<ContainerHandle> => {
+    await dockerode.getContainer(plan.name).remove({ force: true }).catch(undefinedIfMissing);
+    return start();
+  };
   try {
-    return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
+    const mounts = tools && (await planMounts(engine, tools));
+    return await (mounts === undefined ? start() : start(mounts).catch(startWithCopies));
   } catch (error) {
     // Remove the image here, because the later cleanup finds images only through their containers. If the container was created
     // after all, the engine refuses to remove the image, and the cleanup removes both container and image.
@@ -67,13 +77,15 @@ export async function makeEmptyImage(
 interface Setting extends SwitchContainerPlan {
   readonly bindAddress: string;
   readonly controlGroup: string | undefined;
+  /** Present if the tools are mounted, and not copied. */
+  readonly mounts: readonly FileMount[] | undefined;
 }
 
-class SwitchContainer extends GenericContainer {
+class SwitchContainer extends MountingContainer {
   constructor(
     image: string,
     tools: readonly CopiedFile[] | undefined,
-    { name, labels, ports, bindAddress, controlGroup }: Setting,
+    { name, labels, ports, bindAddress, controlGroup, mounts }: Setting,
   ) {
     super(image);
     this.withName(name)
@@ -81,11 +93,14 @@ class SwitchContainer extends GenericContainer {
       .withUser('0')
       .withEntrypoint(['/bin/sh', '-c', INSTALL_AND_RUN, SWITCH_PROGRAM])
       .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
-      .withCopyFilesToContainer([...programFiles(), ...(tools ?? [])])
+      .withCopyFilesToContainer([...programFiles(), ...(mounts === undefined ? (tools ?? []) : [])])
+      .withFileMounts(mounts ?? [])
       .withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }])
       // Needed to enter and change the network namespaces of other users' processes.
       .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    // Only entrances and apt-get need a network.
+    if (ports.length === 0 && tools !== undefined) this.withNetworkMode('none');
     Object.assign(this.createOpts, {
       // The engine closes the container's stdin when the harness disconnects for any reason. The switch then exits.
       OpenStdin: true,

@@ -1,7 +1,7 @@
 // Asks the Docker engine for the process IDs and IP addresses of the members' containers.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
-import type { RunningContainer, Wiring } from '../network/switch-protocol.ts';
+import { type ExposedPort, type MappedTraffic, type RunningContainer, subnetOf, type Wiring } from '../network/switch-protocol.ts';
 import { type MemberPort, publishedPortsOf } from './published-ports.ts';
 
 /** The fields of `docker inspect` that the harness reads. */
@@ -31,6 +31,7 @@ export interface FoundWiring extends Wiring {
   /** The ports that the members publish, and the gateways of their networks, at which other members reach those ports. */
   readonly published: readonly MemberPort[];
   readonly gateways: readonly string[];
+  readonly exposed: MappedTraffic['ports'];
 }
 
 /**
@@ -60,7 +61,8 @@ export async function findWiring(
   const gateways = all.flatMap(([, { NetworkSettings: settings }]) =>
     Object.values(settings.Networks ?? {}).map(({ Gateway: gateway }) => gateway),
   );
-  return { ...wiringOf(all, inUse), networks, published, gateways };
+  const exposed = Object.fromEntries(all.map(([member, { NetworkSettings: settings }]) => [member, listExposed(settings.Ports ?? {})]));
+  return { ...wiringOf(all, inUse), networks, published, gateways, exposed };
 }
 
 /**
@@ -70,7 +72,7 @@ export async function findWiring(
 export function wiringOf(
   members: readonly (readonly [member: string, facts: ContainerFacts])[],
   inUse: readonly string[],
-): Omit<FoundWiring, 'networks' | 'published' | 'gateways'> {
+): Omit<FoundWiring, 'networks' | 'published' | 'gateways' | 'exposed'> {
   const beyond = new Map<string, string>();
   const running: RunningContainer[] = [];
   const gateways: string[] = [];
@@ -101,9 +103,12 @@ function whyBeyond({ HostConfig: { NetworkMode: mode = '' }, NetworkSettings: se
   return hasIpv6 ? 'it has an IPv6 address, on which its packets would bypass the fault' : undefined;
 }
 
-function subnetOf(address: string, bits: number): string {
-  const kept = address.split('.').map((byte, at) => Number(byte) & (0xff_00 >> Math.min(8, Math.max(0, bits - 8 * at))));
-  return `${kept.join('.')}/${bits}`;
+/** @param ports `NetworkSettings.Ports`, whose keys are such as '5432/tcp' */
+function listExposed(ports: object): ExposedPort[] {
+  return Object.keys(ports).flatMap((key) => {
+    const [port, protocol] = key.split('/');
+    return protocol === 'tcp' || protocol === 'udp' ? [{ protocol, port: Number(port) }] : [];
+  });
 }
 
 export function undefinedIfMissing(error: unknown): undefined {

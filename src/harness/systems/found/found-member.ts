@@ -6,6 +6,8 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
+import type { Guard } from '../members/guard.ts';
+import type { FoundContainer } from './found-container.ts';
 import type { FoundPlace, MemberControl } from './found-place.ts';
 import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
 import { Readiness } from '../services/readiness.ts';
@@ -17,8 +19,14 @@ export interface FoundMemberOptions extends Omit<ServerProcessOptions, 'id' | 's
   readonly control: MemberControl;
   /** Working directory of the commands in `start`. */
   readonly folder: string;
-  /** The Docker engine. Set only if some members are containers. */
-  readonly engine: ContainerRuntimeClient | undefined;
+  /** Set only if some members are containers. */
+  readonly docker: DockerAccess | undefined;
+}
+
+export interface DockerAccess {
+  readonly engine: ContainerRuntimeClient;
+  /** Brings paused and killed containers back if this process is killed. Undefined if there are no faults. */
+  readonly guard: Guard | undefined;
 }
 
 const START_TIMEOUT_MS = 30_000;
@@ -28,7 +36,9 @@ export class FoundMember extends ServerProcess {
   readonly #options: FoundMemberOptions;
   readonly #handles: (ProcessHandle & { leave(): void })[] = [];
   #pid: number | undefined;
-  #isRemovedAtExit = false;
+  #container: FoundContainer | undefined;
+  /** Whether a restart has given the member's container other mapped ports. */
+  hasMovedPorts = false;
 
   constructor(options: FoundMemberOptions) {
     super({ ...options, id: options.member.name, startTimeoutMs: START_TIMEOUT_MS });
@@ -37,24 +47,45 @@ export class FoundMember extends ServerProcess {
 
   /** Kills the member. Throws without killing it if the run would be unable to restart it. */
   override async kill(): Promise<string> {
-    this.#refuseLastingEnd();
+    await this.#prepareEnd();
     return super.kill();
   }
 
   /** Stops the member. Throws without stopping it if the run would be unable to restart it. */
   override async stop(withAll?: boolean): Promise<string> {
-    this.#refuseLastingEnd();
+    await this.#prepareEnd();
     return super.stop(withAll);
   }
 
-  #refuseLastingEnd(): void {
+  override async start(): Promise<void> {
+    await super.start();
+    await this.#tellGuard('up');
+  }
+
+  override async pause(): Promise<void> {
+    await this.#tellGuard('down');
+    await super.pause();
+  }
+
+  override async resume(): Promise<void> {
+    await super.resume();
+    if (this.isUp && !this.exitExpected) await this.#tellGuard('up');
+  }
+
+  async #tellGuard(state: 'up' | 'down'): Promise<void> {
+    if (this.#container !== undefined) await this.#options.docker?.guard?.watchContainer(this.#container.id, state);
+  }
+
+  async #prepareEnd(): Promise<void> {
     const { control } = this.#options;
     if (control.kind === 'process' && typeof control.process === 'number' && control.start === undefined)
       throw new LaunchError(
         `${this.id} is not killed, because the run cannot restart it: name the file with its process id, or a program in \`start\``,
       );
-    if (this.#isRemovedAtExit)
-      throw new LaunchError(`${this.id} is not killed, because the engine would remove its container: start it without --rm`);
+    const obstacle = this.#container?.obstacleToRestart;
+    if (obstacle !== undefined) throw new LaunchError(`${this.id} is not killed, because ${obstacle}`);
+    await this.#container?.rememberListeners();
+    await this.#tellGuard('down');
   }
 
   async leave(): Promise<string | undefined> {
@@ -83,7 +114,11 @@ export class FoundMember extends ServerProcess {
    */
   protected async serves(signal: AbortSignal): Promise<void> {
     if (this.#handles.length === 1) return;
-    await new Readiness('tcp', { endpoint: this.#options.member.address }, this.clock).wait(signal);
+    const moved = (await this.#container?.ports.restore(this.clock)) ?? [];
+    this.hasMovedPorts ||= moved.length > 0;
+    await this.#container?.awaitService(this.clock, signal);
+    const endpoint = this.#options.member.address;
+    if (endpoint !== '') await new Readiness('tcp', { endpoint }, this.clock).wait(signal);
   }
 
   /** Leaves a member running even if it did not become ready, because the harness does not own it. */
@@ -101,40 +136,22 @@ export class FoundMember extends ServerProcess {
     const { member, logFile } = this.#options;
     if (end)
       return `${this.id} ended soon after it was started; see ${logFile}. If the start command returns once the service is up, as systemctl does, name the service's PID file in \`processes\``;
-    return `${this.id} was started again, but nothing listens on ${member.address} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
+    return `${this.id} was started again, but nothing listens on ${member.address || 'its ports'} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
   }
 
   async #find(): Promise<ProcessHandle & { leave(): void }> {
-    const { control, engine } = this.#options;
+    const { control, docker } = this.#options;
     if (control.kind === 'container') {
       // Imported late, because Testcontainers takes half a second to load.
       const { ContainerHandle } = await import('../docker/container-handle.ts');
-      const client = known(engine, 'there is an engine where there are containers');
-      if (this.#handles.length === 0) await this.#examine(client, control.container);
-      return ContainerHandle.join(client, control.container);
+      const { FoundContainer } = await import('./found-container.ts');
+      const { engine } = known(docker, 'there is an engine where there are containers');
+      this.#container ??= await FoundContainer.find(engine, this.id, control.container);
+      return ContainerHandle.join(engine, control.container);
     }
     const before = this.#pid;
     this.#pid = before === undefined ? this.#firstPid(control) : await this.#nextPid(control, before);
     return new FoundProcess(this.#pid, this.clock);
-  }
-
-  /**
-   * Inspects a container before attaching to it.
-   * @throws LaunchError unless the container runs, because attaching would start it
-   */
-  async #examine(engine: ContainerRuntimeClient, container: string): Promise<void> {
-    const { State: state, HostConfig: config } = await engine.container
-      .getById(container)
-      .inspect()
-      .catch((error: unknown) => {
-        throw new LaunchError(
-          `${this.id}: the container ${container} was not found: ${errorMessage(error)}. In the option \`containers\` of external(), use a name that \`docker ps\` lists`,
-          { cause: error },
-        );
-      });
-    if (!state.Running || state.Paused)
-      throw new LaunchError(`${this.id}: the container ${container} does not run (${state.Status}). Start it before the run`);
-    this.#isRemovedAtExit = config.AutoRemove === true;
   }
 
   #firstPid({ process: given }: ProcessControl): number {

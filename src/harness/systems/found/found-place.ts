@@ -3,10 +3,15 @@
 export interface FoundPlace {
   readonly name: string;
   readonly service: string;
-  /** host:port */
+  /** host:port. Empty for a container without a mapped port. */
   readonly address: string;
   /** The member's process or container. Undefined if the member cannot be killed and paused. */
   readonly control?: MemberControl | undefined;
+}
+
+/** Returns 'api' for the only member of that service, and otherwise 'api-1', 'api-2' and so on. @param at counts from 0 */
+export function memberName(service: string, at: number, members: number): string {
+  return members === 1 ? service : `${service}-${at + 1}`;
 }
 
 export type MemberControl =

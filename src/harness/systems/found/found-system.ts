@@ -1,12 +1,12 @@
 // A system whose members are processes and containers that something else has started.
 
 import { join } from 'node:path';
-import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
-import { pausingOf } from '../members/launched-system.ts';
-import { memberAt, type RunningSystem } from '../running-system.ts';
+import { afterRestart, pausingOf } from '../members/launched-system.ts';
+import { memberAt, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import { AttachedSystem } from './attached-system.ts';
-import { FoundMember } from './found-member.ts';
+import type { BorrowedNetwork } from './borrowed-network.ts';
+import { type DockerAccess, FoundMember } from './found-member.ts';
 import type { FoundPlace } from './found-place.ts';
 
 export interface FoundSystemOptions extends Pick<RunningSystem, 'spans'> {
@@ -20,8 +20,13 @@ export class FoundSystem extends AttachedSystem<FoundMember> {
   readonly pausing = pausingOf((member) => this.server(member));
   readonly spans: RunningSystem['spans'];
 
-  /** @param engine the Docker engine; set only if some members are containers */
-  constructor(places: readonly FoundPlace[], engine: ContainerRuntimeClient | undefined, options: FoundSystemOptions) {
+  /** Steps that follow when the members have been left running. */
+  readonly cleanup = new AsyncDisposableStack();
+  readonly notes: string[] = [];
+  #stopped: Promise<void> | undefined;
+
+  /** @param docker set only if some members are containers */
+  constructor(places: readonly FoundPlace[], docker: DockerAccess | undefined, options: FoundSystemOptions) {
     const { folder, logFolder, clock, spans } = options;
     super(clock);
     this.spans = spans;
@@ -31,12 +36,34 @@ export class FoundSystem extends AttachedSystem<FoundMember> {
         const { name, control } = member;
         if (control === undefined) return [];
         const logFile = join(logFolder, `${name}.log`);
-        return [[name, new FoundMember({ member, control, folder, engine, logFile, clock, onEvent: this.report })] as const];
+        return [[name, new FoundMember({ member, control, folder, docker, logFile, clock, onEvent: this.report })] as const];
       }),
     );
   }
 
   find(): Promise<void> {
     return this.startServers();
+  }
+
+  /** Adds the parts `network` and `sockets`. The caller stops the network. */
+  useNetwork(network: BorrowedNetwork): void {
+    this.network = network.control;
+    this.sockets = network.sockets;
+    this.processes = afterRestart(this.processes, () => network.wire());
+  }
+
+  /** Records an event of a helper of the harness. */
+  reportOwn(event: SystemEvent): void {
+    this.report(event);
+  }
+
+  /** The members whose containers got other mapped ports at a restart. */
+  get moved(): string[] {
+    return [...this.servers.values()].filter(({ hasMovedPorts }) => hasMovedPorts).map(({ id }) => id);
+  }
+
+  override stop(): Promise<void> {
+    this.#stopped ??= super.stop().then(() => this.cleanup.disposeAsync());
+    return this.#stopped;
   }
 }

@@ -9,10 +9,11 @@ import type { Family } from './process-family.ts';
 export class Guard {
   readonly #program: Program;
 
-  constructor() {
+  /** @param variables added to the environment of the guard process */
+  constructor(variables: Readonly<Record<string, string>> = {}) {
     const program = sourcePath('harness/systems/members/guard-program.ts');
     // The guard process is detached, so that it survives if the harness's process group is killed.
-    this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
+    this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true, env: { ...process.env, ...variables } });
   }
 
   /**
@@ -37,6 +38,16 @@ export class Guard {
    */
   watchEngine(harness: string): Promise<void> {
     return this.#tell({ harness });
+  }
+
+  /** Makes the guard process remove the switch of borrowed containers if the harness is killed. @param owner the switch's system ID */
+  watchSwitch(owner: string): Promise<void> {
+    return this.#tell({ switchOwner: owner });
+  }
+
+  /** Says whether a fault holds a borrowed container down. If the harness is killed then, the guard process brings it back. */
+  watchContainer(id: string, state: 'up' | 'down'): Promise<void> {
+    return this.#tell({ container: id, state });
   }
 
   /** Kills all registered processes that still run, and waits for the guard process to exit. */

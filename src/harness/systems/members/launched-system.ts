@@ -79,6 +79,17 @@ export function pausingOf(server: (member: string) => ServerProcess): PauseContr
   };
 }
 
+/** Wraps `processes`, so that `restart` resolves only after a further step. */
+export function afterRestart(processes: ProcessControl, step: () => Promise<void>): ProcessControl {
+  return {
+    ...processes,
+    async restart(member) {
+      await processes.restart(member);
+      await step();
+    },
+  };
+}
+
 /** A running system that offers the part `processes`, and `network` if it opens links. Subclasses add their other parts. */
 export abstract class LocalSystem<Server extends ServerProcess> implements RunningSystem {
   members: readonly RunningMember[] = [];

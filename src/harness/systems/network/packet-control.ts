@@ -40,6 +40,7 @@ type Layer = readonly (readonly [Path, LinkRule])[];
 const MAX_SEGMENTS = 65_535;
 
 export class PacketControl implements NetworkControl {
+  readonly load: End;
   readonly #run: RunCommand;
   readonly #clock: Clock;
   readonly #seed: number;
@@ -60,6 +61,7 @@ export class PacketControl implements NetworkControl {
 
   constructor({ members, load, clock, seed, run = runHere }: PacketControlOptions) {
     const loadEnd = { ...load, id: CLIENT };
+    this.load = loadEnd;
     this.#run = run;
     this.#clock = clock;
     this.#seed = seed;

@@ -1,7 +1,7 @@
 // Builds nftables scripts. Each path (one direction between two members) has a chain, which a map finds with one lookup. Without
 // a fault, the chain only counts packets.
 
-import type { LinkRule } from '../../links/rule.ts';
+import { CLIENT, type LinkRule } from '../../links/rule.ts';
 import type { Command, End, Path } from './packet-ends.ts';
 
 const TABLE = 'bridge windtunnel';
@@ -76,7 +76,7 @@ export function closeFilter(hasPortTable: boolean): Command {
 }
 
 /** Returns the nft commands that replace the rules of a path. Its counters are kept. */
-export function pathRules({ number }: Path, { block, lossProbability, delayMs, jitterMs, closeDelayMs }: LinkRule): string[] {
+export function pathRules({ number, to }: Path, { block, lossProbability, delayMs, jitterMs, closeDelayMs }: LinkRule): string[] {
   const counters: string[] = [];
   const count = (counter: Counter) => {
     counters.push(`add counter ${TABLE} ${counter}${number}`);
@@ -90,6 +90,8 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
     `${PROBE} accept`,
     `tcp flags & (syn | fin | rst) != 0 ${count('changes')}`,
     `tcp flags & (syn | ack) == syn ${count('dialled')}`,
+    // The socket of a client at a mapped port is out of reach, so only the member's reset can break its connection.
+    ...(block === 'cut' && to === CLIENT ? [`tcp flags & rst != 0 ${count('blocked')} accept`] : []),
     ...(block ? [`${count('blocked')} drop`] : []),
     ...(lossProbability ? [`numgen random mod ${CHANCES} < ${Math.ceil(lossProbability * CHANCES)} ${count('lost')} drop`] : []),
     ...(isDelayed ? [`${count('delayed')} ${delay}`] : []),

@@ -117,9 +117,9 @@ function classOf({ receiver, number }: Path): [port: string, flow: string] {
 
 function filterCommands(path: Path, isToLoad: boolean): string[] {
   const [port, flow] = classOf(path);
-  const only = isToLoad ? ` match ip dst ${path.receiver.addresses[0]}` : '';
-  return path.sender.addresses.map(
-    (from) => `filter add ${port} protocol ip prio 1 u32 match ip src ${from}${only} flowid ${flow}`,
+  const receivers = isToLoad ? path.receiver.addresses.map((to) => ` match ip dst ${to}`) : [''];
+  return path.sender.addresses.flatMap((from) =>
+    receivers.map((only) => `filter add ${port} protocol ip prio 1 u32 match ip src ${from}${only} flowid ${flow}`),
   );
 }
 

@@ -7,12 +7,16 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { type End, runHere } from './packet-ends.ts';
 import { IGMP, nft } from './packet-filter.ts';
 import { bringUp } from './private-network.ts';
-import { ENTRANCE_ADDRESS, type NetworkAddress } from './switch-protocol.ts';
+import { ENTRANCE_ADDRESS, type RunningContainer, type Wiring } from './switch-protocol.ts';
 
 /** Name of the extra network device inside the container. */
-const DEVICE = 'windtunnel0';
+export const DEVICE = 'windtunnel0';
 /** A separate routing table, so that the output of `ip route` in the container does not change. */
-const ROUTES = 'table 77';
+export const ROUTES = 'table 77';
+/** Priority of the routing rules that the cable adds. */
+export const PRIORITY = 77;
+/** The load's port on the bridge, and its device in the switch. */
+export const LOAD = { device: 'port0', ownDevice: 'load', addresses: [ENTRANCE_ADDRESS] };
 const TABLE = 'ip windtunnel';
 const ELSEWHERE = `iifname != "lo" iifname != "${DEVICE}"`;
 
@@ -78,14 +82,24 @@ export class Cable {
       return before.path;
     }
     assert(!namespace.is('/proc/1/ns/net'), "the machine's own network is never changed");
+    await this.claim(namespace);
     await ip([`link set ${before === undefined ? this.#loose : DEVICE} netns ${namespace.path} name ${DEVICE}`], before?.path);
-    [this.#namespace, this.#others, this.#filter] = [namespace, [], ''];
-    await ip([...bringUp(DEVICE), `rule add priority 77 ${ROUTES}`], namespace.path);
+    this.#namespace = namespace;
+    this.#others = [];
+    this.#filter = '';
+    await ip([...bringUp(DEVICE), `rule add priority ${PRIORITY} ${ROUTES}`], namespace.path);
     return namespace.path;
   }
 
-  /** Routes the container's subnets through the cable. @param others addresses that keep their normal route */
-  async route(addresses: readonly NetworkAddress[], others: readonly string[]): Promise<void> {
+  /** Called before the cable moves into a namespace. A container that the run has started needs no preparation. */
+  protected async claim(_namespace: HeldNamespace): Promise<void> {}
+
+  protected get namespace(): HeldNamespace | undefined {
+    return this.#namespace;
+  }
+
+  /** Routes the container's subnets through the cable. The addresses in `others` keep their normal route. */
+  async route({ addresses }: RunningContainer, { others }: Wiring): Promise<void> {
     const gone = this.#others.filter((address) => !others.includes(address));
     this.#others = others;
     const own = (to: string, from: string): string => `route replace ${to} dev ${DEVICE} src ${from} ${ROUTES}`;
@@ -111,13 +125,18 @@ export class Cable {
   async closeOtherWays(members: readonly string[], blocked: readonly string[]): Promise<void> {
     const from = (addresses: readonly string[], what: string): string[] =>
       addresses.length === 0 ? [] : [`add rule ${TABLE} ways ${ELSEWHERE} ip saddr { ${addresses.join(', ')} } ${what} drop`];
-    const command = nft([
+    await this.filter([
       `add table ${TABLE}`,
       `add chain ${TABLE} ways { type filter hook input priority -10; }`,
       `flush chain ${TABLE} ways`,
       ...from(members, 'meta pkttype host'),
       ...from(blocked, `ip protocol != ${IGMP}`),
     ]);
+  }
+
+  /** Applies an nftables script in the container. */
+  protected async filter(lines: readonly string[]): Promise<void> {
+    const command = nft(lines);
     if (this.#namespace === undefined || command.input === this.#filter) return;
     await runHere({ ...command, namespace: this.#namespace.path });
     this.#filter = command.input ?? '';

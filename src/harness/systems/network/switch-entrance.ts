@@ -4,21 +4,27 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import type { Entrance } from './switch-protocol.ts';
 
-const OPTIONS = { allowHalfOpen: true, noDelay: true };
+export const FORWARDING = { allowHalfOpen: true, noDelay: true };
 
 /**
  * Listens on a port of the switch, and forwards connections to a member.
  * @param addressOf returns the member's address, or undefined while the member is not running
  */
 export async function openEntrance({ listens, port }: Entrance, addressOf: () => string | undefined): Promise<void> {
-  const server = createServer(OPTIONS, (load) => {
+  const server = createServer(FORWARDING, (load) => {
     const host = addressOf();
-    if (host === undefined) return void load.on('error', () => {}).resetAndDestroy();
-    const member = connect({ ...OPTIONS, host, port });
-    pass(load, member);
-    pass(member, load);
+    if (host === undefined) load.on('error', () => {}).resetAndDestroy();
+    else forward(load, host, port);
   });
   await once(server.listen({ port: listens, host: '0.0.0.0', backlog: 4_096 }), 'listening');
+}
+
+/** Connects an accepted socket to a server, and returns the socket to that server. */
+export function forward(accepted: Socket, host: string, port: number): Socket {
+  const onward = connect({ ...FORWARDING, host, port });
+  pass(accepted, onward);
+  pass(onward, accepted);
+  return onward;
 }
 
 function pass(from: Socket, to: Socket): void {

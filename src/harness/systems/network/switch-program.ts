@@ -1,5 +1,6 @@
 // The program of the switch's container. It takes commands on its standard input, and exits when that input closes.
 
+import { once } from 'node:events';
 import { readlinkSync } from 'node:fs';
 import { assert, known, unreachable } from '../../../runtime/assert.ts';
 import { attempt } from '../../../runtime/attempt.ts';
@@ -21,12 +22,14 @@ let started: Switch | undefined;
 async function carryOut(request: RequestOf<SwitchCommands>): Promise<unknown> {
   if (request.command === 'start') {
     started = await Switch.start(request, systemClock);
-    return null;
+    return started.missing;
   }
   const running = known(started, 'start is the first command');
   switch (request.command) {
     case 'wire':
       return running.wire(request).then(() => null);
+    case 'release':
+      return running.release().then(() => null);
     case 'apply':
       return running.apply(request.name, request.rules).then(() => null);
     case 'lift':
@@ -44,6 +47,9 @@ async function carryOut(request: RequestOf<SwitchCommands>): Promise<unknown> {
   }
 }
 
-await serveRequests<SwitchCommands>(carryOut, process.stdin, process.stdout);
-// No cleanup is needed: the kernel removes the veth pairs together with this container.
+// The harness may be gone, and with it the reader of these streams.
+process.stderr.on('error', () => {});
+await Promise.race([serveRequests<SwitchCommands>(carryOut, process.stdin, process.stdout), once(process, 'SIGTERM')]);
+// The kernel removes the veth pairs together with this container, so only borrowed containers need a cleanup.
+await started?.release();
 process.exit();

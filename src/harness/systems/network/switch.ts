@@ -4,31 +4,41 @@
 // counters.
 
 import type { Clock } from '../../../runtime/clock.ts';
+import { awaitAll } from '../../../runtime/wait.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
 import { LaunchError } from '../running-system.ts';
 import { type PacketControl, packetControl } from './packet-control.ts';
 import type { End } from './packet-ends.ts';
-import { PACKET_DELAY, PACKET_MECHANISMS } from './packet-mechanisms.ts';
+import { MAPPED_PORTS, PACKET_DELAY, PACKET_MECHANISMS } from './packet-mechanisms.ts';
 import { bringUp } from './private-network.ts';
-import { Cable, HeldNamespace, ip } from './switch-cable.ts';
+import { BorrowedCable } from './borrowed-cable.ts';
+import { Cable, HeldNamespace, ip, LOAD } from './switch-cable.ts';
 import { openEntrance } from './switch-entrance.ts';
 import { addressFor, ENTRANCE_ADDRESS, type RunningContainer, type SwitchPlan, type Wiring } from './switch-protocol.ts';
+import { describeMissing, type MissingMechanism } from './switch-protocol.ts';
 
 const BRIDGE = 'switch';
-const LOAD = { device: 'port0', ownDevice: 'load', addresses: [ENTRANCE_ADDRESS] };
 
 export class Switch {
   readonly control: PacketControl;
+  /** The kernel features of `laterMechanisms` that do not work. */
+  readonly missing: readonly MissingMechanism[];
   readonly #cables: ReadonlyMap<string, Cable>;
   readonly #applied = new Map<string, AppliedRules>();
   #running: ReadonlyMap<string, RunningContainer> = new Map();
   #isDelayDue = false;
+  #isReleased = false;
   #lastChange: Promise<unknown> = Promise.resolve();
 
   /** Tests the kernel's features, creates the bridge, and listens for the load's connections. @throws LaunchError */
-  static async start({ members, entrances, mechanisms, seed }: SwitchPlan, clock: Clock): Promise<Switch> {
-    await tryKernel(mechanisms);
-    const cables = members.map((id, at) => new Cable(id, at + 1));
+  static async start(plan: SwitchPlan, clock: Clock): Promise<Switch> {
+    const { members, entrances, borrows, seed } = plan;
+    const needed = borrows ? [...plan.mechanisms, MAPPED_PORTS.name] : plan.mechanisms;
+    const tried = [...needed, ...plan.laterMechanisms];
+    const missing = await findMissing(tried);
+    const obstacles = missing.filter(({ name }) => needed.includes(name));
+    if (obstacles.length > 0) throw new LaunchError(describeMissing(obstacles));
+    const cables = members.map((id, at) => new (borrows ? BorrowedCable : Cable)(id, at + 1));
     await ip([
       `link add ${BRIDGE} arp off type bridge mcast_snooping 0`,
       `link add ${LOAD.device} master ${BRIDGE} type veth peer name ${LOAD.ownDevice}`,
@@ -36,18 +46,21 @@ export class Switch {
       ...[BRIDGE, LOAD.device, LOAD.ownDevice].flatMap(bringUp),
       ...cables.flatMap((cable) => cable.making(BRIDGE)),
     ]);
-    const made = new Switch(cables, await packetControl({ members: cables.map(({ end }) => end), load: LOAD, clock, seed }));
-    made.#isDelayDue = mechanisms.includes(PACKET_DELAY.name);
+    const control = await packetControl({ members: cables.map(({ end }) => end), load: LOAD, clock, seed });
+    const made = new Switch(cables, control, missing);
+    made.#isDelayDue = tried.includes(PACKET_DELAY.name) && !missing.some(({ name }) => name === PACKET_DELAY.name);
     await Promise.all(entrances.map((each) => openEntrance(each, () => made.#running.get(each.member)?.addresses[0]?.address)));
     return made;
   }
 
-  private constructor(cables: readonly Cable[], control: PacketControl) {
+  private constructor(cables: readonly Cable[], control: PacketControl, missing: readonly MissingMechanism[]) {
+    this.missing = missing;
     this.#cables = new Map(cables.map((cable) => [cable.end.id, cable]));
     this.control = control;
   }
 
-  wire({ running, others }: Wiring): Promise<void> {
+  wire(wiring: Wiring): Promise<void> {
+    const { running, others, mapped } = wiring;
     return this.#inTurn(async () => {
       const taken = new Set([...others, ...running.flatMap(({ addresses }) => addresses.map(({ address }) => address))]);
       const places = new Map<End, Pick<End, 'addresses' | 'namespace'>>();
@@ -55,6 +68,7 @@ export class Switch {
       // effect.
       for (const { end } of this.#cables.values())
         places.set(end, { addresses: end.addresses.filter((address) => !taken.has(address)), namespace: end.namespace });
+      places.set(this.control.load, { addresses: [ENTRANCE_ADDRESS, ...(mapped?.clients ?? [])] });
       const plugged: (readonly [Cable, RunningContainer])[] = [];
       for (const container of running) {
         const [cable, namespace] = [this.#cables.get(container.member), HeldNamespace.of(container.pid)];
@@ -70,7 +84,7 @@ export class Switch {
         ...addresses.map((address) => `route replace ${address} dev ${LOAD.ownDevice} src ${ENTRANCE_ADDRESS}`),
         `neighbour flush dev ${LOAD.ownDevice}`,
       ]);
-      await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
+      await awaitAll(plugged.map(([cable, container]) => cable.route(container, wiring)));
       this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
       await this.#closeOtherWays();
       // Start the delay helpers only when the containers are first connected, before the load. Starting the helpers later would
@@ -95,6 +109,15 @@ export class Switch {
     });
   }
 
+  /** Gives borrowed containers their own routes back. Later changes are refused. */
+  async release(): Promise<void> {
+    if (this.#isReleased) return void (await this.#lastChange);
+    const borrowed = [...this.#cables.values()].filter((cable) => cable instanceof BorrowedCable);
+    const released = this.#inTurn(async () => void (await awaitAll(borrowed.map((cable) => cable.unplug()))));
+    this.#isReleased = true;
+    await released;
+  }
+
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
     const [sender, receiver] = [this.#running.get(direction.from), this.#running.get(direction.to)];
     const isOfLoad = direction.from === CLIENT || direction.to === CLIENT;
@@ -110,19 +133,19 @@ export class Switch {
   }
 
   #inTurn(change: () => Promise<void>): Promise<void> {
+    if (this.#isReleased) return Promise.reject(new LaunchError('the switch has been stopped'));
     const done = this.#lastChange.then(change);
     this.#lastChange = done.catch(() => {});
     return done;
   }
 }
 
-/** Tests the named kernel features. @throws LaunchError with a remedy for each that is missing */
-async function tryKernel(names: readonly string[]): Promise<void> {
-  const needed = PACKET_MECHANISMS.filter(({ name }) => names.includes(name));
-  const problems = await Promise.all(needed.map((mechanism) => mechanism.probe()));
-  const lines = needed.flatMap(({ name, remedy }, at) =>
-    problems[at] === undefined ? [] : [`  ${name}: ${problems[at]}\n    remedy: ${remedy}`],
-  );
-  if (lines.length > 0)
-    throw new LaunchError(["the Docker engine's machine lacks these kernel features or tools:", ...lines].join('\n'));
+/** Tests the named kernel features. */
+async function findMissing(names: readonly string[]): Promise<MissingMechanism[]> {
+  const tried = [...PACKET_MECHANISMS, MAPPED_PORTS].filter(({ name }) => names.includes(name));
+  const problems = await Promise.all(tried.map((mechanism) => mechanism.probe()));
+  return tried.flatMap(({ name, remedy }, at) => {
+    const problem = problems[at];
+    return problem === undefined ? [] : [{ name, problem, remedy }];
+  });
 }

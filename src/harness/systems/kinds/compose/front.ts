@@ -1,16 +1,7 @@
 // Chooses the front service. Requests that name only a path, and no service, go to the front service.
 
+import { isStorePort } from '../../store-ports.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
-
-/** Usual ports of databases, caches, brokers, mail servers and collectors. */
-const NOT_A_FRONT = new Set([
-  22, 25, 53, 1025, 1433, 1521, 1883, 2181, 2379, 3306, 4222, 4317, 4318, 5432, 5672, 6379, 6432, 7687, 9042, 9092, 9200, 11_211,
-  26_257, 26_379, 27_017, 29_092,
-]);
-
-export function isStorePort(port: number): boolean {
-  return NOT_A_FRONT.has(port);
-}
 
 /** Matches the images and names of auxiliary tools that have their own web page. */
 const TOOL =
@@ -36,7 +27,7 @@ export function frontOf(
   // The criteria are in order of priority: each one outweighs all later ones together.
   const score = ({ name, image = '', ports: [main = 0], portsFrom }: ServiceOutline): number =>
     [
-      !NOT_A_FRONT.has(main),
+      !isStorePort(main),
       !TOOL.test(image) && !TOOL.test(name),
       portsFrom === 'scenario' || portsFrom === 'ports',
       portsFrom !== 'image of another program',

@@ -4,7 +4,7 @@ import type Dockerode from 'dockerode';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { hasImage } from '../../docker/shared-images.ts';
 import { composeFailure } from './compose-program.ts';
-import { isStorePort } from './front.ts';
+import { isStorePort } from '../../store-ports.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import type { ServiceOutline } from './outline.ts';
 import { exposedTcp, mainFirst } from './ports.ts';

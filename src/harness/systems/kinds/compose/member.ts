@@ -11,7 +11,7 @@ import type { CommonDefinition, Member } from '../../services/options.ts';
 import { ServiceMember } from '../../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
 import type { ServiceContainer } from './container.ts';
-import { isStorePort } from './front.ts';
+import { isStorePort } from '../../store-ports.ts';
 import type { CheckedPort } from '../../services/accept-queue.ts';
 import { HealthWatch } from './health-watch.ts';
 import { hasHealthCheck, recentHealth } from './health.ts';

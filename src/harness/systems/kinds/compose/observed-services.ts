@@ -3,7 +3,7 @@
 
 import type { LinkGap } from '../../../links/call-report.ts';
 import { findClusterSetting } from './cluster-settings.ts';
-import { isStorePort } from './front.ts';
+import { isStorePort } from '../../store-ports.ts';
 import type { ComposeModel } from './model.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
 import type { ProjectSettings } from './seal/settings.ts';

@@ -1,6 +1,6 @@
 // Recognises services that are only the dependencies of an application, such as its database.
 
-import { isStorePort } from './front.ts';
+import { isStorePort } from '../../store-ports.ts';
 import { STORE_IMAGE } from './observed-services.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
 

@@ -3,7 +3,7 @@
 import { attachToContainer } from '../../docker/container-profiling.ts';
 import { escaped, unescaped } from '../../docker/mount-parts.ts';
 import type { MemberProfiling } from '../../members/member-profiling.ts';
-import { isStorePort } from './front.ts';
+import { isStorePort } from '../../store-ports.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';

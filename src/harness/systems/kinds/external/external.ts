@@ -12,7 +12,9 @@ import {
 } from '../../system-kind.ts';
 import { externalSchema, says, type ValidExternal } from './options.ts';
 
-const NOT_LAUNCHED = 'needs a system that the run starts: one that is already running can only be killed and paused';
+const NOT_LAUNCHED = 'needs a system that the run starts: one that is already running can only be killed and paused, and its containers can have faults on their packets';
+const NOT_CONTAINERS =
+  'needs a system that the run starts, or one that names containers and no processes: external({ services, containers })';
 const NOT_NAMED =
   'needs a system that the run starts, or one whose processes or containers are named: external({ services, processes })';
 
@@ -26,7 +28,7 @@ export const externalKind = (
   describes: 'system',
   kind: 'external',
   summary:
-    'a system that already runs, and is left running; faults can kill and pause services whose processes or containers you name',
+    'a system that already runs, and is left running; faults can kill and pause services whose processes or containers you name, and disturb the network of those containers',
   schema: externalSchema,
   facts(system) {
     const { members, services, endpoints, httpEndpoints } = system;
@@ -36,11 +38,12 @@ export const externalKind = (
       name: 'external',
       isLaunched: false,
       members: controlled.map(({ name, service }) => ({ id: name, service, hasRoles: false })),
-      services: Object.keys(services),
+      services: Object.keys(reachable(services)),
       offers: {
         ...Object.fromEntries(Object.keys(PARTS).map((part) => [part, NOT_LAUNCHED])),
         processes: isControlled,
         pausing: isControlled,
+        network: (controlled.length > 0 && controlled.every(({ control }) => control?.kind === 'container')) || NOT_CONTAINERS,
         ...(controlled.some(({ control }) => control?.kind === 'process') && offersOfLocalProcesses()),
       },
       store: storeOf(system),
@@ -58,7 +61,7 @@ export const externalKind = (
       httpEndpoints,
       names: endpoints,
       access: { ca, tokenFile },
-      ...(members.length > 0 && { services }),
+      ...(members.length > 0 && { services: reachable(services) }),
     };
     const spans = storeOf(system)?.protocol === 'sql' ? () => spansOfNodes(addresses) : undefined;
     return {
@@ -68,6 +71,11 @@ export const externalKind = (
     };
   },
 });
+
+/** Leaves out the services that publish no port. */
+function reachable(services: ValidExternal['services']): ValidExternal['services'] {
+  return Object.fromEntries(Object.entries(services).filter(([, addresses]) => addresses.length > 0));
+}
 
 function storeOf({ endpoints, protocol, [says]: said }: ValidExternal): Store | undefined {
   if (endpoints.length === 0 || said?.protocol === 'unknown') return undefined;

@@ -3,14 +3,14 @@
 import { z } from 'zod';
 import { deferred } from '../../../../runtime/deferred.ts';
 import { matching, oneOf, options, text } from '../../../options/options.ts';
-import type { FoundPlace } from '../../found/found-place.ts';
+import { type FoundPlace, memberName } from '../../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';
 
 export interface ExternalOptions {
   /**
    * host:port of the members, by service. Several members are called 'api-1', 'api-2' and so on.
-   * Requests that name only a path go to the last service.
+   * Requests that name only a path go to the last service. A service in `containers` that publishes no port has an empty list.
    */
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /**
@@ -18,7 +18,7 @@ export interface ExternalOptions {
    * machine. Maps member names to a process id, or the path of a file that contains it.
    */
   readonly processes?: Readonly<Record<string, number | string>>;
-  /** Members that faults may kill and pause, as a map from member name to container name or id. */
+  /** Members that faults may kill and pause, and whose network they may disturb, as a map from member name to container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
    * Restart commands, by member name. A command may run the member in the foreground, or exit as `systemctl start` does. Default:
@@ -90,11 +90,19 @@ const addresses = () => z.array(address(), 'must be a list of addresses');
 const byMember = <T extends z.ZodType>(what: T, message: string) => z.record(z.string(), what, message).default({});
 const PROCESS = "must be a process id > 1, or the path of a file that holds it, such as '/run/postgresql/15-main.pid'";
 
+/** Returns an empty address for each container of a service that publishes no port. */
+function listUnpublished(service: string, containers: object): string[] {
+  if (Object.hasOwn(containers, service)) return [''];
+  const addresses: string[] = [];
+  while (Object.hasOwn(containers, `${service}-${addresses.length + 1}`)) addresses.push('');
+  return addresses;
+}
+
 export const externalSchema = deferred(() =>
   options({
     kind: z.literal('external'),
     services: byMember(
-      addresses().min(1, 'must have at least one address'),
+      addresses(),
       'must be an object with the addresses of each service',
     ),
     processes: byMember(
@@ -113,9 +121,9 @@ export const externalSchema = deferred(() =>
     ca: text('a path').optional(),
     tokenFile: text('a path').optional(),
   }).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
-    const members = Object.entries(same.services).flatMap(([service, all]) =>
-      all.map((each, at): FoundPlace => {
-        const name = all.length === 1 ? service : `${service}-${at + 1}`;
+    const members = Object.entries(same.services).flatMap(([service, given]) =>
+      (given.length > 0 ? given : listUnpublished(service, containers)).map((each, at, all): FoundPlace => {
+        const name = memberName(service, at, all.length);
         const [process, container] = [processes[name], containers[name]];
         const common = { name, service, address: each };
         if (container !== undefined) return { ...common, control: { kind: 'container', container } };
@@ -124,6 +132,8 @@ export const externalSchema = deferred(() =>
     );
     const names = members.map(({ name }) => name);
     const refuse = (path: string[], message: string) => context.issues.push({ code: 'custom', path, message, input: undefined });
+    for (const service of Object.keys(same.services).filter((each) => !members.some((member) => member.service === each)))
+      refuse(['services', service], 'must have at least one address, or a container in the option containers');
     for (const [option, given] of Object.entries({ processes, containers, start }))
       for (const name of Object.keys(given).filter((each) => !names.includes(each)))
         refuse([option, name], `there is no such service instance: the option services defines ${names.join(', ') || 'none'}`);
@@ -133,7 +143,7 @@ export const externalSchema = deferred(() =>
       refuse(['start', name], 'applies only to a service that is listed in the option processes');
     for (const name of strangersIn(same.metrics, same.services))
       refuse(['metrics', name], 'is not among the services: use a name from the option services');
-    const last = Object.values(same.services).at(-1) ?? [];
+    const last = Object.values(same.services).findLast((all) => all.length > 0) ?? [];
     const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
     const said = {
       protocol: protocol !== undefined ? 'named' : mayBeOurs() ? 'assumed' : 'unknown',
