@@ -158,6 +158,29 @@ describe('a pipe', () => {
     expect(source.paused).toBe(false);
   });
 
+  test('lets a whole window of TCP wait for its delay, and no more than 16 MiB', () => {
+    const { clock, state, pipe, source, seen } = world();
+    state.setRule('x', { delayMs: 100 });
+    const chunk = Buffer.alloc(65_536);
+    let pushed = 0;
+    for (; !source.paused && pushed < 1_000; pushed++) pipe.push(chunk);
+    expect(pushed).toBe(256);
+    clock.advance(100);
+    expect(seen).toHaveLength(256);
+    expect(source.paused).toBe(false);
+  });
+
+  test('makes the sender wait for a slow receiver during a delay', () => {
+    const { clock, state, pipe, source, sink } = world();
+    state.setRule('x', { delayMs: 100 });
+    sink.full = true;
+    pipe.push(bytes('a'));
+    clock.advance(100);
+    let pushed = 0;
+    for (; !source.paused && pushed < 1_000; pushed++) pipe.push(Buffer.alloc(65_536));
+    expect(pushed).toBe(16);
+  });
+
   test('forgets what waits when the receiver is gone, and says so', () => {
     const { clock, state, pipe, source } = world();
     state.setRule('x', { delayMs: 100 });

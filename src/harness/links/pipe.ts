@@ -21,8 +21,13 @@ type Item =
   | { readonly kind: 'bytes'; bytes: Uint8Array; readonly dueMs: number }
   | { readonly kind: 'end' | 'abort'; readonly dueMs: number };
 
-/** Maximum number of bytes that fault rules may hold back, enough for 100 ms at 80 Mbit/s. */
+/** Maximum number of bytes that wait for a block, a bandwidth limit or a slow receiver while a rule applies. */
 const MAX_HELD_BYTES = 1 << 20;
+/**
+ * Maximum number of bytes that wait only for their delay. This acts as TCP's window does on a long path, so it is four times the
+ * 4 MiB that Linux lets a sender keep unacknowledged by default.
+ */
+const MAX_DELAYED_BYTES = 16 << 20;
 /**
  * Maximum number of bytes queued for a slow receiver while no rule applies. The receiver's socket buffers about the same amount
  * in addition.
@@ -34,7 +39,8 @@ const MAX_UNREAD_BYTES = 1 << 16;
  * 1. Bytes come out complete and in order, and none while the direction is blocked.
  * 2. Each chunk has at least the delay that applied when it came in.
  * 3. Blocks and bandwidth also apply to chunks that are already waiting.
- * 4. At most MAX_HELD_BYTES and one chunk wait.
+ * 4. At most MAX_DELAYED_BYTES and one chunk wait. Beyond MAX_HELD_BYTES, the source is read only while nothing but a delay
+ *    holds bytes back.
  */
 export class Pipe implements RuleFollower {
   readonly #direction: DirectionState;
@@ -196,9 +202,16 @@ export class Pipe implements RuleFollower {
     this.#counters.bytesHeld += bytes;
   }
 
+  #maxHeldBytes(): number {
+    const { idle, rule } = this.#direction;
+    if (idle) return MAX_UNREAD_BYTES;
+    const isOnlyDelayed = this.#sinkReady && rule.block === undefined && rule.bytesPerSecond === undefined;
+    return isOnlyDelayed ? MAX_DELAYED_BYTES : MAX_HELD_BYTES;
+  }
+
   /** Pauses the source while too many bytes wait. */
   #regulate(): void {
-    const most = this.#direction.idle ? MAX_UNREAD_BYTES : MAX_HELD_BYTES;
+    const most = this.#maxHeldBytes();
     if (this.#destroyed) {
       this.#source.pause();
     } else if (!this.#sourcePaused && this.#heldBytes >= most) {
