@@ -81,7 +81,8 @@ async function loadNamed(name: string, folder: string): Promise<ValidScenario> {
 /** @param origin what messages call the file @throws ScenarioError */
 export async function loadScenarioFile(path: string, origin: string, system?: System): Promise<ValidScenario> {
   const { exported, basedOn, script } = await importScenario(path, origin);
-  const lacksSystem = system !== undefined && ['system', 'target', 'cluster'].every((option) => peek(exported, option) === undefined);
+  const lacksSystem =
+    system !== undefined && ['system', 'target', 'cluster'].every((option) => peek(exported, option) === undefined);
   const scenario = await acceptScenario(lacksSystem ? { ...(exported as object), system } : exported, origin, path, basedOn);
   return script === undefined ? scenario : { ...scenario, script };
 }

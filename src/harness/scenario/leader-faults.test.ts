@@ -72,7 +72,7 @@ test.each([
 
 test.each([
   [{ shape: 'halves' }, "faults[0].direction has no meaning for the shape 'halves'"],
-  [{ between: ['db-1', 'db-2'] }, 'faults[0].direction cannot be combined with `between`'],
+  [{ between: ['db-1', 'db-2'], shape: 'one-way' }, 'faults[0].shape cannot be combined with `between`'],
   [{}, "faults[0].direction requires shape: 'one-way'"],
 ])('a direction with %j is refused', (options, message) => {
   const faults = [{ kind: 'partition', direction: 'incoming', ...options, ...timed }];

@@ -16,7 +16,9 @@ export async function launch(system: SystemData, context: LaunchContext): Promis
   const { name, offers, isLaunched } = factsOf(system);
   const onRequest: Partial<Record<Part, boolean>> = {
     // A running system gets a switch only for faults, and not to count its traffic.
-    network: context.packetFaults !== undefined && (isLaunched || context.faults?.some(({ needs }) => needs.includes('network')) === true),
+    network:
+      context.packetFaults !== undefined &&
+      (isLaunched || context.faults?.some(({ needs }) => needs.includes('network')) === true),
     proxies: context.needsLinks === true,
     requests: context.callReading?.includesLoad === true,
   };

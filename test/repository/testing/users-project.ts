@@ -79,8 +79,9 @@ import { openStore, StoreFailedError, type StoreOptions } from '@windtunnel/harn
 import { DistributedMetrics, type MetricsOptions } from '@windtunnel/harness/telemetry';
 import { DistributedContext, BaggageError } from '@windtunnel/harness/telemetry/context';
 import { injectIntoHeaders } from '@windtunnel/harness/telemetry/propagation';
-export const values = [ActorStoppedError, ActorSystem, BreakerOpenError, CircuitBreaker, createClient, RpcError, startNode, DamagedDataError, fanOut, NodeTimeoutError, Pool, PoolTimeoutError, tcpManager, TcpConnectionError, PoolOptionError, RaftCore, RaftOptionsError, retry, RetryError, RetryBudget, openStore, StoreFailedError, DistributedMetrics, DistributedContext, BaggageError, injectIntoHeaders, systemClock, Random, defineScenario, run, RunError];
-export type Types = [BreakerOptions, ClientOptions, NodeOptions, FanOutOptions, PoolOptions, RaftOptions, RetryOptions, RetryBudgetOptions, StoreOptions, MetricsOptions, OperationBenchmark, Suite, Clock, Scenario, RunOptions, RunResult];
+import { attach, type AttachedContainers } from '@windtunnel/harness/testcontainers';
+export const values = [ActorStoppedError, ActorSystem, BreakerOpenError, CircuitBreaker, createClient, RpcError, startNode, DamagedDataError, fanOut, NodeTimeoutError, Pool, PoolTimeoutError, tcpManager, TcpConnectionError, PoolOptionError, RaftCore, RaftOptionsError, retry, RetryError, RetryBudget, openStore, StoreFailedError, DistributedMetrics, DistributedContext, BaggageError, injectIntoHeaders, systemClock, Random, defineScenario, run, RunError, attach];
+export type Types = [BreakerOptions, ClientOptions, NodeOptions, FanOutOptions, PoolOptions, RaftOptions, RetryOptions, RetryBudgetOptions, StoreOptions, MetricsOptions, OperationBenchmark, Suite, Clock, Scenario, RunOptions, RunResult, AttachedContainers];
 `;
 
 /** Prints 'complete 42 2'. */

@@ -160,6 +160,17 @@ describe('a partition', () => {
     expect((await fault.proof()).proven).toBe(true);
   });
 
+  test.each([
+    ['outgoing', ['n1->n2', 'n1->n3'], 'one-way from n1 to all'],
+    ['incoming', ['n2->n1', 'n3->n1'], 'one-way from all to n1'],
+  ])('between two sides blocks only the %s traffic of the first', async (direction, blocked, subject) => {
+    const { context, links } = world();
+    const fault = partition({ between: ['n1', 'all'], direction });
+    await beginFault(fault, context);
+    expect(links.calls).toEqual(blocked.map((key) => `apply ${key} {"block":"hold"}`));
+    expect(subjectOf(fault)).toBe(subject);
+  });
+
   test('that is one-way befalls the target', async () => {
     const { context, links } = world();
     const fault = partition({ shape: 'one-way', target: 'n3' });

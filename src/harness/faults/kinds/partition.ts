@@ -100,7 +100,7 @@ export const partition = defineNetworkFault({
 
   async begin(context) {
     const { options, system, everybody, random } = context;
-    const { between, shape, service, mode, target = 'leader', direction, clients } = options;
+    const { between, shape, mode, target = 'leader', direction, clients } = options;
     if (between !== undefined || shape === undefined) {
       const traffic = trafficBetween(between ?? ['', ''], context);
       return { ...(await beginBlockage({ ...planBetween(traffic, direction), mode }, context)), members: traffic.members };

@@ -68,13 +68,17 @@ export function planPartition(request: PartitionRequest): PartitionPlan {
 }
 
 /** Decides which directions a partition between two sides blocks. @param direction of the first side. Default: both */
-export function planBetween({ directions, sides }: Traffic, direction: PartitionRequest['direction']): Omit<PartitionPlan, 'members'> {
+export function planBetween(
+  { directions, sides }: Traffic,
+  direction: PartitionRequest['direction'],
+): Omit<PartitionPlan, 'members'> {
   const [first, second] = sides;
   if (direction === undefined) return { description: `nothing goes between ${first} and ${second}`, blocked: directions };
   // Each pair is listed from the first side, and then back.
   const outgoing = directions.filter((_, at) => at % 2 === 0);
   const incoming = directions.filter((_, at) => at % 2 === 1);
-  if (direction === 'incoming') return { description: `nothing from ${second} reaches ${first}`, blocked: incoming, open: outgoing };
+  if (direction === 'incoming')
+    return { description: `nothing from ${second} reaches ${first}`, blocked: incoming, open: outgoing };
   return { description: `nothing from ${first} reaches ${second}`, blocked: outgoing, open: incoming };
 }
 

@@ -61,7 +61,8 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
     },
     async proof() {
       const effect = await effectOf(begun);
-      const all = succeeded === undefined ? effect.filter((each) => each !== NO_EARLIER_TRAFFIC) : [loadedBefore(succeeded), ...effect];
+      const all =
+        succeeded === undefined ? effect.filter((each) => each !== NO_EARLIER_TRAFFIC) : [loadedBefore(succeeded), ...effect];
       return {
         proven: all.every(({ holds }) => holds),
         observations: all.map(({ text }) => text),

@@ -87,7 +87,8 @@ export class Attachment implements AttachedContainers {
       forget();
       throw error;
     });
-    if (healed !== undefined) throw new LaunchError('the fault was healed at once, because its test or its system has ended', { cause: await healed });
+    if (healed !== undefined)
+      throw new LaunchError('the fault was healed at once, because its test or its system has ended', { cause: await healed });
     return { heal, [Symbol.asyncDispose]: async () => void (await heal()) };
   }
 
@@ -115,18 +116,31 @@ export class Attachment implements AttachedContainers {
     return this.detach();
   }
 
-  async #run(scenario: AttachedScenario | string | URL, { ports, metrics, env, ...options }: AttachedRunOptions): Promise<RunResult> {
+  async #run(
+    scenario: AttachedScenario | string | URL,
+    { ports, metrics, env, ...options }: AttachedRunOptions,
+  ): Promise<RunResult> {
     const { engine, containers, network } = this.#site;
     const system = await describeSystem(engine, containers, { ports, metrics });
     await using cleanup = new AsyncDisposableStack();
     const folder = cleanup.adopt(makeTemporaryFolder('attach'), discardFolder);
     const socket = join(folder, 'switch');
-    cleanup.use(await shareNetwork(network, containers.map(({ member }) => member), socket));
+    cleanup.use(
+      await shareNetwork(
+        network,
+        containers.map(({ member }) => member),
+        socket,
+      ),
+    );
     // The run keeps the ports of the containers that it restarts, but only while it lasts.
     cleanup.defer(async () => void (await Promise.allSettled(containers.map(({ keptPorts }) => keptPorts.restore(clock)))));
     const isFile = typeof scenario === 'string' || scenario instanceof URL;
     const file = isFile ? scenario : join(folder, INLINE_MODULE);
-    if (!isFile) await writeFile(file, writeModule({ name: 'attached', description: 'A load on the containers of a test.', ...scenario, system }));
+    if (!isFile)
+      await writeFile(
+        file,
+        writeModule({ name: 'attached', description: 'A load on the containers of a test.', ...scenario, system }),
+      );
     return await run(file, { ...options, system, env: { ...engineVariables(engine), ...env, [SHARED_SWITCH]: socket } });
   }
 
@@ -148,7 +162,8 @@ export class Attachment implements AttachedContainers {
   }
 
   #assertAttached(method: string): void {
-    if (this.#detached !== undefined) throw new LaunchError(`${method}() was called after the system had been disposed. Call attach() again`);
+    if (this.#detached !== undefined)
+      throw new LaunchError(`${method}() was called after the system had been disposed. Call attach() again`);
   }
 }
 

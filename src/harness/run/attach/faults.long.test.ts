@@ -4,7 +4,18 @@ import { Network, type StartedNetwork, type StartedTestContainer } from 'testcon
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock as clock } from '../../../runtime/clock.ts';
 import { attach, type AttachedContainers } from './attach.ts';
-import { docker, get, HTTP, makeResultsFolder, openEcho, problem, readNetwork, startServer, until, urlOf } from './testing/servers.ts';
+import {
+  docker,
+  get,
+  HTTP,
+  makeResultsFolder,
+  openEcho,
+  problem,
+  readNetwork,
+  startServer,
+  until,
+  urlOf,
+} from './testing/servers.ts';
 
 describe.skipIf(problem !== undefined)('faults on the containers of a test', () => {
   let network: StartedNetwork;
@@ -14,7 +25,11 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
 
   beforeAll(async () => {
     network = await new Network().start();
-    [api, db, stranger] = await Promise.all([startServer('api', network), startServer('db', network), startServer('stranger', network)]);
+    [api, db, stranger] = await Promise.all([
+      startServer('api', network),
+      startServer('db', network),
+      startServer('stranger', network),
+    ]);
   });
 
   afterAll(async () => {

@@ -58,13 +58,17 @@ export async function beginInjected(input: unknown, site: FaultSite, random: Ran
   await found.find();
   found.useNetwork(network);
   const { members, processes, pausing, sockets } = found;
-  const active = await beginFault(fault, surroundingsOf({ members, processes, pausing, sockets, network: refusingIdleRules(network.control) }));
+  const active = await beginFault(
+    fault,
+    surroundingsOf({ members, processes, pausing, sockets, network: refusingIdleRules(network.control) }),
+  );
   const afterwards = cleanup.move();
   return async () => {
     await using _afterwards = afterwards;
     await active.end();
     const { fallen } = new SystemWatch(found.events);
-    if (fallen.length > 0) throw new LaunchError(`${fallen.join(', ')} did not come back after the ${fault.kind}. \`docker logs\` may say why`);
+    if (fallen.length > 0)
+      throw new LaunchError(`${fallen.join(', ')} did not come back after the ${fault.kind}. \`docker logs\` may say why`);
     return await active.proof();
   };
 }

@@ -33,7 +33,8 @@ function writeValue(value: unknown, path: string): string {
 
 function writeFunction(source: string, path: string): string {
   const imported = IMPORTED_NAME.exec(source);
-  if (imported !== null) throw refusal(`${path} uses the import '${imported[1] ?? imported[2]}', which the run's threads do not have`);
+  if (imported !== null)
+    throw refusal(`${path} uses the import '${imported[1] ?? imported[2]}', which the run's threads do not have`);
   // The source of a method, such as `check(reply) { ... }`, is valid only inside an object.
   const forms = [`(${source}\n)`, `Object.values({ ${source}\n})[0]`];
   const valid = forms.find((form) => attempt(() => new Script(form)) !== undefined);
@@ -42,5 +43,7 @@ function writeFunction(source: string, path: string): string {
 }
 
 function refusal(problem: string): ScenarioError {
-  return new ScenarioError([`${problem}. Write it so that it stands alone, or save the scenario as a file and give run() its path`]);
+  return new ScenarioError([
+    `${problem}. Write it so that it stands alone, or save the scenario as a file and give run() its path`,
+  ]);
 }

@@ -32,7 +32,8 @@ export async function nameContainers(engine: ContainerRuntimeClient, given: Cont
       const member = memberName(service, at, containers.length);
       const facts = await inspectRunning(engine, member, container.getId().slice(0, 12));
       const twin = all.find((other) => other.id === facts.Id || other.member === member);
-      if (twin !== undefined) throw new ScenarioError([`attach(): ${twin.member} and ${member} must be two containers with two names`]);
+      if (twin !== undefined)
+        throw new ScenarioError([`attach(): ${twin.member} and ${member} must be two containers with two names`]);
       all.push({ member, service, id: facts.Id, keptPorts: await KeptPorts.read(engine, facts) });
     }
   return all;
@@ -50,11 +51,13 @@ function readServices(given: unknown): Map<string, readonly StartedContainer[]> 
   if (given instanceof Promise) throw new ScenarioError(['attach() got a promise: await it first']);
   if (typeof given !== 'object' || given === null || Array.isArray(given) || isStarted(given))
     throw new ScenarioError([`attach() needs containers by their names, ${EXAMPLE}, or a started compose environment`]);
-  if (typeof peek(given, 'up') === 'function') throw new ScenarioError(['attach() needs a started compose environment: await its up() first']);
+  if (typeof peek(given, 'up') === 'function')
+    throw new ScenarioError(['attach() needs a started compose environment: await its up() first']);
   const services = new Map<string, readonly StartedContainer[]>();
   for (const [service, value] of Object.entries(given)) {
     const containers: unknown[] = [value].flat();
-    if (service === LOAD) throw new ScenarioError([`attach(): '${LOAD}' stands for the test's own connections: choose another name`]);
+    if (service === LOAD)
+      throw new ScenarioError([`attach(): '${LOAD}' stands for the test's own connections: choose another name`]);
     if (containers.length === 0 || !containers.every(isStarted))
       throw new ScenarioError([`attach(): ${service} must be a started container: await its start() first`]);
     services.set(service, containers);
@@ -63,7 +66,10 @@ function readServices(given: unknown): Map<string, readonly StartedContainer[]> 
 }
 
 /** Returns the running containers of an environment. Those of finished jobs, such as migrations, are left out. */
-async function readEnvironment(engine: ContainerRuntimeClient, environment: unknown): Promise<Map<string, readonly StartedContainer[]>> {
+async function readEnvironment(
+  engine: ContainerRuntimeClient,
+  environment: unknown,
+): Promise<Map<string, readonly StartedContainer[]>> {
   // Testcontainers has no public list of an environment's containers.
   const byName = peek(environment, 'startedGenericContainers') as Record<string, StartedContainer> | undefined;
   if (byName === undefined)
@@ -101,12 +107,16 @@ export async function describeSystem(
   const names = [...byService.keys()];
   for (const name of Object.keys(ports))
     if (!names.includes(name))
-      throw new ScenarioError([`ports.${name}: there is no such service. The services are ${names.join(', ')}${didYouMean(name, names)}`]);
+      throw new ScenarioError([
+        `ports.${name}: there is no such service. The services are ${names.join(', ')}${didYouMean(name, names)}`,
+      ]);
   const metricsPorts = Array.isArray(metrics) ? metrics.map((url: string) => Number(URL.parse(url)?.port)) : [];
   const services = new Map<string, string[]>();
   let front: string | undefined;
   for (const [service, members] of byService) {
-    const mapped = await Promise.all(members.map(async ({ id }) => readMappedPorts(engine, await engine.container.getById(id).inspect())));
+    const mapped = await Promise.all(
+      members.map(async ({ id }) => readMappedPorts(engine, await engine.container.getById(id).inspect())),
+    );
     const [ofFirst = []] = mapped;
     const candidates = listCandidates(service, ofFirst, ports[service], metricsPorts);
     const served = candidates.filter((port) => !isStorePort(port));
@@ -127,7 +137,12 @@ export async function describeSystem(
  * Returns the ports in a service's container that may get its requests.
  * @param metricsPorts the mapped ports at which the run reads metrics
  */
-function listCandidates(service: string, mapped: readonly MappedPort[], chosen: number | undefined, metricsPorts: readonly number[]): number[] {
+function listCandidates(
+  service: string,
+  mapped: readonly MappedPort[],
+  chosen: number | undefined,
+  metricsPorts: readonly number[],
+): number[] {
   const all = [...new Set(mapped.map(({ inside }) => inside))].toSorted((a, b) => a - b);
   if (chosen !== undefined && !all.includes(chosen))
     throw new ScenarioError([`the port ${chosen} of ${service} is not mapped: start its container withExposedPorts(${chosen})`]);

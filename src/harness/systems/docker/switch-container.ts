@@ -2,9 +2,11 @@
 // network tools and extra capabilities.
 
 import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { PACKAGE_ROOT, SOURCE_FOLDER } from '../../../runtime/package-files.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
@@ -28,6 +30,12 @@ const INSTALL_AND_RUN = `{ command -v nft && command -v tc; } >/dev/null ||
   { echo 'the image lacks nftables or iproute2, and apt-get could not install them' >&2; exit 1; }
 exec node "$0"`;
 
+/** The program's files, for mounting. The manifest tells Node that they are modules. */
+const PROGRAM_FOLDER: readonly CopiedFile[] = [
+  { source: SOURCE_FOLDER, target: SWITCH_FOLDER, mode: 0o755 },
+  { source: join(PACKAGE_ROOT, 'package.json'), target: '/package.json', mode: 0o644 },
+];
+
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
@@ -47,7 +55,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
     return start();
   };
   try {
-    const mounts = tools && (await planMounts(engine, tools));
+    const mounts = tools && (await planMounts(engine, [...tools, ...PROGRAM_FOLDER]));
     return await (mounts === undefined ? start() : start(mounts).catch(startWithCopies));
   } catch (error) {
     // Remove the image here, because the later cleanup finds images only through their containers. If the container was created
@@ -77,7 +85,7 @@ export async function makeEmptyImage(
 interface Setting extends SwitchContainerPlan {
   readonly bindAddress: string;
   readonly controlGroup: string | undefined;
-  /** Present if the tools are mounted, and not copied. */
+  /** Present if the tools and the program are mounted, and not copied. */
   readonly mounts: readonly FileMount[] | undefined;
 }
 
@@ -93,12 +101,13 @@ class SwitchContainer extends MountingContainer {
       .withUser('0')
       .withEntrypoint(['/bin/sh', '-c', INSTALL_AND_RUN, SWITCH_PROGRAM])
       .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
-      .withCopyFilesToContainer([...programFiles(), ...(mounts === undefined ? (tools ?? []) : [])])
-      .withFileMounts(mounts ?? [])
-      .withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }])
       // Needed to enter and change the network namespaces of other users' processes.
       .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    if (mounts === undefined) {
+      this.withCopyFilesToContainer([...programFiles(), ...(tools ?? [])]);
+      this.withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }]);
+    } else this.withFileMounts(mounts);
     // Only entrances and apt-get need a network.
     if (ports.length === 0 && tools !== undefined) this.withNetworkMode('none');
     Object.assign(this.createOpts, {

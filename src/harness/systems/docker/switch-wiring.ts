@@ -1,7 +1,13 @@
 // Asks the Docker engine for the process IDs and IP addresses of the members' containers.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { type ExposedPort, type MappedTraffic, type RunningContainer, subnetOf, type Wiring } from '../network/switch-protocol.ts';
+import {
+  type ExposedPort,
+  type MappedTraffic,
+  type RunningContainer,
+  subnetOf,
+  type Wiring,
+} from '../network/switch-protocol.ts';
 import { type MemberPort, publishedPortsOf } from './published-ports.ts';
 
 /** The fields of `docker inspect` that the harness reads. */
@@ -61,7 +67,9 @@ export async function findWiring(
   const gateways = all.flatMap(([, { NetworkSettings: settings }]) =>
     Object.values(settings.Networks ?? {}).map(({ Gateway: gateway }) => gateway),
   );
-  const exposed = Object.fromEntries(all.map(([member, { NetworkSettings: settings }]) => [member, listExposed(settings.Ports ?? {})]));
+  const exposed = Object.fromEntries(
+    all.map(([member, { NetworkSettings: settings }]) => [member, listExposed(settings.Ports ?? {})]),
+  );
   return { ...wiringOf(all, inUse), networks, published, gateways, exposed };
 }
 

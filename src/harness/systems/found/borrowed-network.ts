@@ -20,7 +20,10 @@ export interface BorrowedNetwork {
   stop(): Promise<void>;
 }
 
-export interface BorrowOptions extends Pick<ContainerSwitchOptions, 'faults' | 'laterMechanisms' | 'seed' | 'logFolder' | 'clock' | 'signal'> {
+export interface BorrowOptions extends Pick<
+  ContainerSwitchOptions,
+  'faults' | 'laterMechanisms' | 'seed' | 'logFolder' | 'clock' | 'signal'
+> {
   readonly engine: ContainerRuntimeClient;
   /** The name or ID of each member's container. */
   readonly containers: ReadonlyMap<string, string>;
@@ -35,7 +38,11 @@ export async function borrowNetwork({ containers, guard, report, ...options }: B
   const { engine } = options;
   const members = await Promise.all(
     // The engine's events name a container by its name, without the slash.
-    [...containers].map(async ([id, given]) => ({ id, container: (await inspectRunning(engine, id, given)).Name.slice(1), ports: [] })),
+    [...containers].map(async ([id, given]) => ({
+      id,
+      container: (await inspectRunning(engine, id, given)).Name.slice(1),
+      ports: [],
+    })),
   );
   const owner = uniqueName('attached');
   await guard.watchSwitch(owner);

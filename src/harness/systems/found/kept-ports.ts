@@ -35,7 +35,8 @@ export async function readMappedPorts(engine: ContainerRuntimeClient, facts: Ins
     if (!key.endsWith('/tcp')) continue;
     for (const { HostIp: hostIp, HostPort: outside } of bindings ?? []) {
       const host = hostOfPublished(place, hostIp);
-      if (host !== undefined) ports.push({ inside: Number.parseInt(key), host, outside: Number(outside), bindAddress: hostIp || '0.0.0.0' });
+      if (host !== undefined)
+        ports.push({ inside: Number.parseInt(key), host, outside: Number(outside), bindAddress: hostIp || '0.0.0.0' });
     }
   }
   return ports.toSorted((one, other) => Number(isIpv6(one)) - Number(isIpv6(other)));

@@ -56,7 +56,10 @@ const down = [...states.keys()].filter((id) => states.get(id) === 'down');
 if (down.length + switchOwners.length > 0 && !isClosed) {
   const { removeSwitch, revive } = await import('../docker/give-back.ts');
   const engine = await (await import('../docker/docker-engine.ts')).dockerEngine();
-  await Promise.allSettled([...down.map((id) => revive(engine, id)), ...switchOwners.map((owner) => removeSwitch(engine, owner))]);
+  await Promise.allSettled([
+    ...down.map((id) => revive(engine, id)),
+    ...switchOwners.map((owner) => removeSwitch(engine, owner)),
+  ]);
 }
 if (harness !== undefined && !isClosed) {
   const { dockerEngine, madeBy } = await import('../docker/docker-engine.ts');

@@ -13,7 +13,11 @@ export class Guard {
   constructor(variables: Readonly<Record<string, string>> = {}) {
     const program = sourcePath('harness/systems/members/guard-program.ts');
     // The guard process is detached, so that it survives if the harness's process group is killed.
-    this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true, env: { ...process.env, ...variables } });
+    this.#program = startProgram([process.execPath, program], {
+      stdio: ['pipe', 'ignore', 'inherit'],
+      detached: true,
+      env: { ...process.env, ...variables },
+    });
   }
 
   /**

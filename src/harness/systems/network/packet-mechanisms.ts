@@ -58,19 +58,26 @@ export const PACKET_DELAY: Mechanism = {
   remedy: 'use nftables 1.0.1 and Linux 5.16 or newer, with VXLAN, NFT_FWD_NETDEV and NETFILTER_EGRESS',
 };
 
+function tryAtIngress(rule: string): readonly [string, string | undefined] {
+  const chain = 'add chain netdev trial in { type filter hook ingress device "one" priority 0; }';
+  return ['nft -f -', nft(['add table netdev trial', chain, `add rule netdev trial in ${rule}`]).input];
+}
+
 /** The detour of borrowed-cable.ts. Only containers that the run has not started need it. */
 export const MAPPED_PORTS: Mechanism = {
   name: 'faults on mapped ports',
   need: 'network',
-  probe() {
-    const rules = [
-      'add table netdev trial',
-      'add chain netdev trial in { type filter hook ingress device "one" priority 0; }',
-      'add rule netdev trial in fwd ip to 10.0.0.1 device "other"',
-    ];
-    return tryCommands(['ip -batch -', 'rule add ipproto 6 sport 80 table 78'], ['nft -f -', nft(rules).input]);
-  },
+  probe: () =>
+    tryCommands(['ip -batch -', 'rule add ipproto 6 sport 80 table 78'], tryAtIngress('fwd ip to 10.0.0.1 device "other"')),
   remedy: 'use Linux 4.18 or newer, with IP_MULTIPLE_TABLES, NF_TABLES_NETDEV and NFT_FWD_NETDEV',
+};
+
+/** Lets that detour end by itself if the switch is killed. Faults work without it. */
+export const ROUTE_LOOKUP: Mechanism = {
+  name: 'lookup of routes',
+  need: 'network',
+  probe: () => tryCommands(tryAtIngress('fib saddr . mark oif exists accept')),
+  remedy: 'use a kernel with NFT_FIB_NETDEV',
 };
 
 export const PACKET_QUEUES: Mechanism = {

@@ -52,7 +52,7 @@ export class HeldNamespace {
 export class Cable {
   readonly end: End;
   /** Name of the container's side of the veth pair until it is moved from the switch into the container. */
-  readonly #loose: string;
+  protected readonly loose: string;
   #namespace: HeldNamespace | undefined;
   #others: readonly string[] = [];
   /** The nftables script that was last applied in the container. An unchanged script is not applied again. */
@@ -60,13 +60,13 @@ export class Cable {
 
   constructor(id: string, number: number) {
     this.end = { id, device: `port${number}`, ownDevice: DEVICE, addresses: [] };
-    this.#loose = `loose${number}`;
+    this.loose = `loose${number}`;
   }
 
   /** Returns the `ip` commands that create the cable (the veth pair for one container) in the switch's namespace. */
   making(bridge: string): string[] {
     const { device } = this.end;
-    return [`link add ${device} master ${bridge} type veth peer name ${this.#loose}`, ...bringUp(device)];
+    return [`link add ${device} master ${bridge} type veth peer name ${this.loose}`, ...bringUp(device)];
   }
 
   /**
@@ -83,7 +83,7 @@ export class Cable {
     }
     assert(!namespace.is('/proc/1/ns/net'), "the machine's own network is never changed");
     await this.claim(namespace);
-    await ip([`link set ${before === undefined ? this.#loose : DEVICE} netns ${namespace.path} name ${DEVICE}`], before?.path);
+    await ip([`link set ${before === undefined ? this.loose : DEVICE} netns ${namespace.path} name ${DEVICE}`], before?.path);
     this.#namespace = namespace;
     this.#others = [];
     this.#filter = '';

@@ -6,10 +6,11 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { awaitAll } from '../../../runtime/wait.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
+import type { Mechanism } from '../namespaces/mechanisms.ts';
 import { LaunchError } from '../running-system.ts';
 import { type PacketControl, packetControl } from './packet-control.ts';
 import type { End } from './packet-ends.ts';
-import { MAPPED_PORTS, PACKET_DELAY, PACKET_MECHANISMS } from './packet-mechanisms.ts';
+import { MAPPED_PORTS, PACKET_DELAY, PACKET_MECHANISMS, ROUTE_LOOKUP } from './packet-mechanisms.ts';
 import { bringUp } from './private-network.ts';
 import { BorrowedCable } from './borrowed-cable.ts';
 import { Cable, HeldNamespace, ip, LOAD } from './switch-cable.ts';
@@ -34,11 +35,14 @@ export class Switch {
   static async start(plan: SwitchPlan, clock: Clock): Promise<Switch> {
     const { members, entrances, borrows, seed } = plan;
     const needed = borrows ? [...plan.mechanisms, MAPPED_PORTS.name] : plan.mechanisms;
-    const tried = [...needed, ...plan.laterMechanisms];
+    const tried = [...needed, ...plan.laterMechanisms, ...(borrows ? [ROUTE_LOOKUP.name] : [])];
     const missing = await findMissing(tried);
     const obstacles = missing.filter(({ name }) => needed.includes(name));
     if (obstacles.length > 0) throw new LaunchError(describeMissing(obstacles));
-    const cables = members.map((id, at) => new (borrows ? BorrowedCable : Cable)(id, at + 1));
+    const works = ({ name }: Mechanism): boolean => tried.includes(name) && !missing.some((each) => each.name === name);
+    const cables = members.map((id, at) =>
+      borrows ? new BorrowedCable(id, at + 1, works(ROUTE_LOOKUP)) : new Cable(id, at + 1),
+    );
     await ip([
       `link add ${BRIDGE} arp off type bridge mcast_snooping 0`,
       `link add ${LOAD.device} master ${BRIDGE} type veth peer name ${LOAD.ownDevice}`,
@@ -48,7 +52,7 @@ export class Switch {
     ]);
     const control = await packetControl({ members: cables.map(({ end }) => end), load: LOAD, clock, seed });
     const made = new Switch(cables, control, missing);
-    made.#isDelayDue = tried.includes(PACKET_DELAY.name) && !missing.some(({ name }) => name === PACKET_DELAY.name);
+    made.#isDelayDue = works(PACKET_DELAY);
     await Promise.all(entrances.map((each) => openEntrance(each, () => made.#running.get(each.member)?.addresses[0]?.address)));
     return made;
   }
@@ -142,7 +146,7 @@ export class Switch {
 
 /** Tests the named kernel features. */
 async function findMissing(names: readonly string[]): Promise<MissingMechanism[]> {
-  const tried = [...PACKET_MECHANISMS, MAPPED_PORTS].filter(({ name }) => names.includes(name));
+  const tried = [...PACKET_MECHANISMS, MAPPED_PORTS, ROUTE_LOOKUP].filter(({ name }) => names.includes(name));
   const problems = await Promise.all(tried.map((mechanism) => mechanism.probe()));
   return tried.flatMap(({ name, remedy }, at) => {
     const problem = problems[at];

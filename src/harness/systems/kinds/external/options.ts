@@ -101,10 +101,7 @@ function listUnpublished(service: string, containers: object): string[] {
 export const externalSchema = deferred(() =>
   options({
     kind: z.literal('external'),
-    services: byMember(
-      addresses(),
-      'must be an object with the addresses of each service',
-    ),
+    services: byMember(addresses(), 'must be an object with the addresses of each service'),
     processes: byMember(
       z.union([z.number().int(PROCESS).gt(1, PROCESS), z.string().min(1, PROCESS)], PROCESS),
       "must be an object such as { api: '/run/api.pid' }",

@@ -11,7 +11,8 @@ import { LaunchError } from '../../running-system.ts';
 import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
 import type { ValidExternal } from './options.ts';
 
-interface AttachExternalOptions extends FoundSystemOptions, Partial<Pick<LaunchContext, 'faults' | 'packetFaults' | 'seed' | 'signal'>> {
+interface AttachExternalOptions
+  extends FoundSystemOptions, Partial<Pick<LaunchContext, 'faults' | 'packetFaults' | 'seed' | 'signal'>> {
   readonly system: ValidExternal;
 }
 
@@ -22,7 +23,9 @@ interface AttachExternalOptions extends FoundSystemOptions, Partial<Pick<LaunchC
 export async function attachExternal(options: AttachExternalOptions): Promise<FoundSystem> {
   const { faults = [], packetFaults, seed = 0, logFolder, clock, signal } = options;
   const { members, endpoints, httpEndpoints } = options.system;
-  const containers = new Map(members.flatMap(({ name, control }) => (control?.kind === 'container' ? [[name, control.container]] : [])));
+  const containers = new Map(
+    members.flatMap(({ name, control }) => (control?.kind === 'container' ? [[name, control.container]] : [])),
+  );
   const loadDocker = () => withPackage('testcontainers', 'containers need', () => import('../../docker/docker-engine.ts'));
   const engine = containers.size > 0 ? await (await loadDocker()).dockerEngine() : undefined;
   const guard = engine !== undefined && faults.length > 0 ? new Guard() : undefined;
