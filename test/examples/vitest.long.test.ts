@@ -6,19 +6,30 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { installed } from '../../src/cli/testing/windtunnel.ts';
+import { baseImage } from '../../src/harness/systems/testing/base-image.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
+// This also turns Ryuk off if the engine lacks its image.
+const { problem } = await baseImage();
 
-test('both tests of the example pass', () => {
+function expectPasses(file: string, tests: number): void {
   const cwd = mkdtempSync(join(tmpdir(), 'windtunnel-vitest-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const example = join(installed().examples, 'vitest');
   mkdirSync(join(example, 'node_modules'));
   onTestFinished(() => rmSync(join(example, 'node_modules'), { recursive: true }));
   symlinkSync(join(ROOT, 'node_modules/vitest'), join(example, 'node_modules/vitest'));
-  const words = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', example];
+  const args = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', example, file];
   const env = { ...process.env, NO_COLOR: '1', GITHUB_ACTIONS: '' };
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout).toMatch(/Tests +2 passed \(2\)/);
-});
+  expect(stdout).toMatch(new RegExp(`Tests +${tests} passed \\(${tests}\\)`));
+}
+
+test('the tests of the function run pass', () => expectPasses('items', 2));
+
+test.skipIf(problem !== undefined)('the tests of the gRPC service pass', { timeout: 300_000 }, () => expectPasses('prices', 2));
+
+test.skipIf(problem !== undefined)('the tests from Toxiproxy pass', { tags: 'nightly', timeout: 600_000 }, () =>
+  expectPasses('from-toxiproxy', 8),
+);
