@@ -122,6 +122,7 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
       const fault = await system.inject({ kind: 'partition', between: ['load', 'db'], mode: 'cut' });
       await until(() => expect(socket.destroyed).toBe(true));
       await expect(get(db)).rejects.toThrow('fetch failed');
+      await expect(fetch(`http://127.0.0.1:${db.getMappedPort(HTTP)}`)).rejects.toThrow('fetch failed');
       await expectProven(fault);
       expect(await get(db)).toBe('ok');
     });

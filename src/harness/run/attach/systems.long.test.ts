@@ -35,6 +35,10 @@ describe.skipIf(problem !== undefined)('attach', () => {
     expect(await get(api, '/ask/db')).toBe('failed');
     expect((await fault.heal()).observations).toContain('nothing goes between api and db-1, db-2');
 
+    const ofTest = await system.inject({ kind: 'partition', between: ['load', 'api'], mode: 'cut' });
+    await expect(get(api)).rejects.toThrow('fetch failed');
+    await ofTest.heal();
+
     const scenario = {
       name: 'file',
       description: 'The run restarts the container that gets the load.',
@@ -105,7 +109,10 @@ describe.skipIf(problem !== undefined)('attach', () => {
     beforeAll(async () => {
       const started = new AsyncDisposableStack();
       api = started.use(await startServer('api'));
-      apart = started.use(await startServer('apart', started.use(await new Network().start()), []));
+      // With an alias, Testcontainers would also leave the container in the default network.
+      const network = started.use(await new Network().start());
+      const idle = new GenericContainer(image).withCommand(['sleep', 'infinity']).withNetworkMode(network.getName());
+      apart = started.use(await idle.start());
       system = started.use(await attach({ api, apart }));
       return () => started.disposeAsync();
     });

@@ -83,7 +83,9 @@ export async function engineAddresses(
 export async function clientAddresses(engine: ContainerRuntimeClient): Promise<string[]> {
   const own = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   const outside = own.filter(({ internal }) => !internal).map(({ address }) => address);
-  return (await enginePlace(engine)).kind === 'forwarded' ? [...outside, DESKTOP_GATEWAY] : outside;
+  // `networkInterfaces` omits the default bridge while it has no containers.
+  const { gateways } = await engineAddresses(engine);
+  return [...outside, ...gateways, DESKTOP_GATEWAY];
 }
 
 /** An engine that has just made a network may list no gateway. The gateway then has the subnet's first address. */

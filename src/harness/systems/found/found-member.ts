@@ -133,10 +133,16 @@ export class FoundMember extends ServerProcess {
   }
 
   protected override problem(_outputTail: string, end?: ProcessEnd): string {
-    const { member, logFile } = this.#options;
+    const { member, control, logFile } = this.#options;
+    if (control.kind === 'container') {
+      const what = end
+        ? 'ended soon after it was started'
+        : `was not ready ${formatDuration(START_TIMEOUT_MS)} after it was started`;
+      return `${this.id} ${what}; see \`docker logs ${control.container}\``;
+    }
     if (end)
       return `${this.id} ended soon after it was started; see ${logFile}. If the start command returns once the service is up, as systemctl does, name the service's PID file in \`processes\``;
-    return `${this.id} was started again, but nothing listens on ${member.address || 'its ports'} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
+    return `${this.id} was started again, but nothing listens on ${member.address} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
   }
 
   async #find(): Promise<ProcessHandle & { leave(): void }> {
