@@ -39,7 +39,7 @@ const WRITERS: Listing = {
   "passes on the output of a user's script or program": `scenario/script/handle-summary observe/profiles/go-profile
     systems/found/found-process systems/suite/suite-files`,
   'writes a scenario, which must run': `cli/options/k6-flags explore/resilience/command/carry-out
-    explore/hunt/player explore/resilience/player
+    explore/hunt/player explore/resilience/player run/attach/attachment
     inputs/source/generated-scenario inputs/source/request-variables inputs/source/scenario-file`,
   'writes the input of another process': `benchmarks/micro/instructions/program benchmarks/micro/runners/vitest-server
     cli/cluster/cluster-access gate/trees/packages/python-environment load/generators/agents/agent-server observe/stack/stack

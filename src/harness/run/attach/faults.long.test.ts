@@ -160,6 +160,7 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
       const result = await system.run(
         {
           warmup: '0s',
+          operationTimeout: '20s',
           loads: {
             web: {
               executor: 'constant-vus',
@@ -175,6 +176,17 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
       );
       expect(result.exitCode, result.output).toBe(0);
       expect(result.scenario.faults).toMatchObject([{ kind: 'latency', proof: { proven: true } }]);
+    });
+
+    test('a run leaves a container down that the test has crashed', async () => {
+      const fault = await system.inject({ kind: 'crash', target: 'db' });
+      const result = await system.run(
+        { loads: { web: { executor: 'shared-iterations', vus: 1, iterations: 3, workload: { kind: 'http', url: '/' } } } },
+        { results: makeResultsFolder(), ports: { api: HTTP } },
+      );
+      expect(result.scenario.totals.ok, result.output).toBe(3);
+      expect(await docker('inspect', '--format', '{{.State.Status}}', db.getId())).toBe('exited');
+      await expectProven(fault);
     });
 
     test('a crash keeps the mapped ports, and later faults act on them', async () => {

@@ -17,6 +17,8 @@ export interface NamedContainer {
   readonly service: string;
   readonly id: string;
   readonly keptPorts: KeptPorts;
+  /** The ports that were mapped at first. They stand in while a crash keeps the container down. */
+  readonly firstPorts: readonly MappedPort[];
 }
 
 const SERVICE_LABEL = 'com.docker.compose.service';
@@ -34,7 +36,8 @@ export async function nameContainers(engine: ContainerRuntimeClient, given: Cont
       const twin = all.find((other) => other.id === facts.Id || other.member === member);
       if (twin !== undefined)
         throw new ScenarioError([`attach(): ${twin.member} and ${member} must be two containers with two names`]);
-      all.push({ member, service, id: facts.Id, keptPorts: await KeptPorts.read(engine, facts) });
+      const keptPorts = await KeptPorts.read(engine, facts);
+      all.push({ member, service, id: facts.Id, keptPorts, firstPorts: await readMappedPorts(engine, facts) });
     }
   return all;
 }
@@ -114,9 +117,7 @@ export async function describeSystem(
   const services = new Map<string, string[]>();
   let front: string | undefined;
   for (const [service, members] of byService) {
-    const mapped = await Promise.all(
-      members.map(async ({ id }) => readMappedPorts(engine, await engine.container.getById(id).inspect())),
-    );
+    const mapped = await Promise.all(members.map((member) => readCurrentPorts(engine, member)));
     const [ofFirst = []] = mapped;
     const candidates = listCandidates(service, ofFirst, ports[service], metricsPorts);
     const served = candidates.filter((port) => !isStorePort(port));
@@ -131,6 +132,14 @@ export async function describeSystem(
   // `external` gives requests without a service to its last one.
   const ordered = [...services].toSorted(([one], [other]) => Number(one === front) - Number(other === front));
   return { ...outlineSystem(containers), services: Object.fromEntries(ordered), ...(metrics !== undefined && { metrics }) };
+}
+
+async function readCurrentPorts(
+  engine: ContainerRuntimeClient,
+  { id, firstPorts }: NamedContainer,
+): Promise<readonly MappedPort[]> {
+  const facts = await engine.container.getById(id).inspect();
+  return facts.State.Running ? readMappedPorts(engine, facts) : firstPorts;
 }
 
 /**

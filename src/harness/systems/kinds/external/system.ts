@@ -1,8 +1,10 @@
 // Attaches to a running system. Faults can kill and pause members whose processes or containers the scenario names, and act on the
 // packets of those containers. Everything is left running.
 
+import type { ContainerRuntimeClient } from 'testcontainers';
 import { withPackage } from '../../../../runtime/optional-package.ts';
 import type { BorrowedNetwork } from '../../found/borrowed-network.ts';
+import type { FoundPlace } from '../../found/found-place.ts';
 import { FoundSystem, type FoundSystemOptions } from '../../found/found-system.ts';
 import { joinSharedNetwork, SHARED_SWITCH } from '../../found/shared-network.ts';
 import { Guard } from '../../members/guard.ts';
@@ -30,8 +32,9 @@ export async function attachExternal(options: AttachExternalOptions): Promise<Fo
   const engine = containers.size > 0 ? await (await loadDocker()).dockerEngine() : undefined;
   const guard = engine !== undefined && faults.length > 0 ? new Guard() : undefined;
   const unnamed = (endpoints.length > 0 ? endpoints : httpEndpoints).map((address) => ({ name: address, service: '', address }));
-  const system = new FoundSystem(members.length > 0 ? members : unnamed, engine && { engine, guard }, options);
   const sharedSwitch = process.env[SHARED_SWITCH];
+  const named = engine === undefined || sharedSwitch === undefined ? members : await leaveDownToTest(engine, members);
+  const system = new FoundSystem(members.length > 0 ? named : unnamed, engine && { engine, guard }, options);
   system.cleanup.defer(async () => {
     await guard?.close();
     // A test that has started this run keeps the ports itself.
@@ -52,6 +55,17 @@ export async function attachExternal(options: AttachExternalOptions): Promise<Fo
     await requireSupport(network, packetFaults);
     system.useNetwork(network);
   });
+}
+
+/** Takes the control from the containers that are paused or down. A fault of the test holds them so, and must outlast the run. */
+function leaveDownToTest(engine: ContainerRuntimeClient, members: readonly FoundPlace[]): Promise<FoundPlace[]> {
+  return Promise.all(
+    members.map(async (member) => {
+      if (member.control?.kind !== 'container') return member;
+      const { State: state } = await engine.container.getById(member.control.container).inspect();
+      return state.Running && !state.Paused ? member : { ...member, control: undefined };
+    }),
+  );
 }
 
 async function requireSupport(network: BorrowedNetwork, { problems, mechanisms }: PacketFaults): Promise<void> {
