@@ -1,6 +1,7 @@
 // Compares `attach` with Toxiproxy in a container, as Testcontainers' module runs it. Needs Linux, a Docker engine with the image
 // node:26-bookworm-slim, and `toxiproxy-server` on the PATH or Go to build it. Usage: node bench/attach/main.ts [ROUNDS]
 
+import { Console } from 'node:console';
 import { Network, type StartedTestContainer } from 'testcontainers';
 import { attach } from '../../src/harness/run/attach/attach.ts';
 import { dockerEngine } from '../../src/harness/systems/docker/docker-engine.ts';
@@ -86,7 +87,7 @@ for (let round = 0; round < ROUNDS; round++) {
   await timed('until a partition is in force', 'Toxiproxy', () => proxy.addToxics('timeout', { timeout: 0 }));
 }
 
-console.log(`Medians of ${ROUNDS} rounds.`);
+process.stdout.write(`Medians of ${ROUNDS} rounds.\n`);
 const medians = (ways: Map<string, number[]>): object =>
   Object.fromEntries([...ways].map(([way, samples]) => [way, Number(medianOf(samples).toFixed(1))]));
-console.table(Object.fromEntries([...figures].map(([figure, ways]) => [figure, medians(ways)])));
+new Console(process.stdout).table(Object.fromEntries([...figures].map(([figure, ways]) => [figure, medians(ways)])));

@@ -2,7 +2,7 @@
 
 import { createClient } from '@redis/client';
 import { attach, type AttachedContainers } from '@windtunnel/harness/testcontainers';
-import pg from 'pg';
+import { Pool } from 'pg';
 import { GenericContainer, type StartedTestContainer, Wait } from 'testcontainers';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 
@@ -47,7 +47,7 @@ describe("testcontainers-node, the tests of the module 'toxiproxy'", () => {
   test('a server is taken away and given back', async () => {
     const client = await connect(redis);
     const fault = await system.inject(CUT);
-    await expect(client.ping()).rejects.toThrow();
+    await expect(client.ping()).rejects.toBeInstanceOf(Error);
     await fault.heal();
     await expect.poll(() => client.ping(), PATIENTLY).toBe('PONG');
   });
@@ -65,13 +65,13 @@ describe("testcontainers-node, the tests of the module 'toxiproxy'", () => {
     const clients = [await connect(redis), await connect(redis)];
     for (const client of clients) expect(await client.get('tea')).toBe('green');
     await using _fault = await system.inject(CUT);
-    for (const client of clients) await expect(client.ping()).rejects.toThrow();
+    for (const client of clients) await expect(client.ping()).rejects.toBeInstanceOf(Error);
   });
 
   test('there is no limit of 32 ports', async () => {
     const client = await connect(spare);
     await using _fault = await system.inject({ ...CUT, between: ['load', 'spare'] });
-    await expect(client.ping()).rejects.toThrow();
+    await expect(client.ping()).rejects.toBeInstanceOf(Error);
   });
 });
 
@@ -100,7 +100,7 @@ describe('toxiproxy-rails-example, PostTest', () => {
 
 describe('PgDog, tcp_spec', () => {
   test('a pool loses few queries when its connections are reset', async () => {
-    const pool = new pg.Pool({ host: db.getHost(), port: db.getMappedPort(5432), user: 'postgres', password: 'local-only' });
+    const pool = new Pool({ host: db.getHost(), port: db.getMappedPort(5432), user: 'postgres', password: 'local-only' });
     onTestFinished(() => pool.end());
     pool.on('error', () => {});
     await expect.poll(() => pool.query('select 1'), PATIENTLY).toMatchObject({ rowCount: 1 });

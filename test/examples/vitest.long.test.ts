@@ -12,7 +12,8 @@ const ROOT = resolve(import.meta.dirname, '../..');
 // This also turns Ryuk off if the engine lacks its image.
 const { problem } = await baseImage();
 
-function expectPasses(file: string, tests: number): void {
+/** Runs the test files whose names contain `file`, which must pass. Returns vitest's output. */
+function runExample(file: string): string {
   const cwd = mkdtempSync(join(tmpdir(), 'windtunnel-vitest-'));
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
   const example = join(installed().examples, 'vitest');
@@ -23,13 +24,17 @@ function expectPasses(file: string, tests: number): void {
   const env = { ...process.env, NO_COLOR: '1', GITHUB_ACTIONS: '' };
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
   expect(status, stdout + stderr).toBe(0);
-  expect(stdout).toMatch(new RegExp(`Tests +${tests} passed \\(${tests}\\)`));
+  return stdout;
 }
 
-test('the tests of the function run pass', () => expectPasses('items', 2));
+test('the tests of the function run pass', () => {
+  expect(runExample('items')).toMatch(/Tests +2 passed \(2\)/);
+});
 
-test.skipIf(problem !== undefined)('the tests of the gRPC service pass', { timeout: 300_000 }, () => expectPasses('prices', 2));
+test.skipIf(problem !== undefined)('the tests of the gRPC service pass', { timeout: 300_000 }, () => {
+  expect(runExample('prices')).toMatch(/Tests +2 passed \(2\)/);
+});
 
-test.skipIf(problem !== undefined)('the tests from Toxiproxy pass', { tags: 'nightly', timeout: 600_000 }, () =>
-  expectPasses('from-toxiproxy', 8),
-);
+test.skipIf(problem !== undefined)('the tests from Toxiproxy pass', { tags: 'nightly', timeout: 300_000 }, () => {
+  expect(runExample('from-toxiproxy')).toMatch(/Tests +8 passed \(8\)/);
+});

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import grpc from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { circuitBreaker, ConsecutiveBreaker, handleAll } from 'cockatiel';
-import pg from 'pg';
+import { Pool } from 'pg';
 import { Gauge, register } from 'prom-client';
 
-const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 1_500, query_timeout: 1_500 });
-pool.on('error', (error) => console.error(`an idle connection broke: ${error.message}`));
+const pool = new Pool({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 1_500, query_timeout: 1_500 });
+pool.on('error', (error) => process.stderr.write(`an idle connection broke: ${error.message}\n`));
 
 const breaker = circuitBreaker(handleAll, { halfOpenAfter: 500, breaker: new ConsecutiveBreaker(3) });
 const isOpen = new Gauge({ name: 'breaker_open', help: 'Whether calls to the database are refused.' });
@@ -26,8 +26,11 @@ async function get({ request }, respond) {
 }
 
 const server = new grpc.Server();
-server.addService(loadSync(join(import.meta.dirname, 'prices.proto'))['shop.Prices'], { Get: get });
+server.addService(loadSync(join(import.meta.dirname, 'prices.proto'))['shop.Prices'], {
+  Get: (call, respond) => void get(call, respond),
+});
 server.bindAsync('0.0.0.0:50051', grpc.ServerCredentials.createInsecure(), (error) => {
   if (error) throw error;
-  createServer(async (_, response) => response.end(await register.metrics())).listen(9464, () => console.log('listening'));
+  const metrics = createServer((_, response) => void register.metrics().then((text) => response.end(text)));
+  metrics.listen(9464, () => process.stdout.write('listening\n'));
 });

@@ -149,7 +149,7 @@ describe.skipIf(problem !== undefined)('the containers of a test', () => {
       hasInjected = false;
       await using _fault = await system.inject({ kind: 'pause', target: 'api' });
       hasInjected = true;
-      await new Promise(() => {});
+      expect(await get(api)).toBe('ok');
     });
 
     test('run again, and can be attached although the first system was never disposed', async () => {

@@ -144,7 +144,7 @@ export class Attachment implements AttachedContainers {
     return await run(file, { ...options, system, env: { ...engineVariables(engine), ...env, [SHARED_SWITCH]: socket } });
   }
 
-  /** Calls `end` when the system is detached, `signal` is aborted, or the running test fails. Returns a function that cancels that. */
+  /** Calls `end` when the system is detached, `signal` is aborted, or the test fails. Returns a function that cancels that. */
   #track(end: () => Promise<unknown>, signal: AbortSignal | undefined): () => void {
     const test = findRunningTest();
     const signals = [signal, test?.signal].filter((each) => each !== undefined);
@@ -169,6 +169,6 @@ export class Attachment implements AttachedContainers {
 
 /** Returns the engine of the test's containers. It is a copy, because the harness changes the `info` of its client. */
 async function findEngine(): Promise<ContainerRuntimeClient> {
-  const shared = await getContainerRuntimeClient();
-  return { ...shared, info: structuredClone(shared.info) };
+  const { info, compose, container, image, network } = await getContainerRuntimeClient();
+  return { info: structuredClone(info), compose, container, image, network };
 }

@@ -19,7 +19,7 @@ test('data comes back unchanged', async () => {
 test('arrow functions, functions and methods come back', async () => {
   const { arrow, plain, method } = await readBack({
     arrow: (n: number) => n + 1,
-    plain: function (n: number) {
+    plain: function (this: void, n: number) {
       return n + 2;
     },
     async method(this: void, n: number) {

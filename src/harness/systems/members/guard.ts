@@ -44,7 +44,7 @@ export class Guard {
     return this.#tell({ harness });
   }
 
-  /** Makes the guard process remove the switch of borrowed containers if the harness is killed. @param owner the switch's system ID */
+  /** Makes the guard process remove the switch of borrowed containers if the harness is killed. */
   watchSwitch(owner: string): Promise<void> {
     return this.#tell({ switchOwner: owner });
   }

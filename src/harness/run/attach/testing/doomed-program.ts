@@ -8,4 +8,4 @@ await system.inject({ kind: 'partition', between: ['load', 'api'] });
 await system.inject({ kind: 'partition', between: ['api', 'db'] });
 await system.inject({ kind: 'pause', target: 'db' });
 await system.inject({ kind: 'crash', target: 'cache' });
-console.log('in force');
+process.stdout.write('in force\n');

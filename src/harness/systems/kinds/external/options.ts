@@ -18,7 +18,7 @@ export interface ExternalOptions {
    * machine. Maps member names to a process id, or the path of a file that contains it.
    */
   readonly processes?: Readonly<Record<string, number | string>>;
-  /** Members that faults may kill and pause, and whose network they may disturb, as a map from member name to container name or id. */
+  /** Members that faults may kill and pause, and whose network they may disturb, by container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
    * Restart commands, by member name. A command may run the member in the foreground, or exit as `systemctl start` does. Default:
