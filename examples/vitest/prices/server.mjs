@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import grpc from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { circuitBreaker, ConsecutiveBreaker, handleAll } from 'cockatiel';
@@ -29,8 +30,7 @@ const server = new grpc.Server();
 server.addService(loadSync(join(import.meta.dirname, 'prices.proto'))['shop.Prices'], {
   Get: (call, respond) => void get(call, respond),
 });
-server.bindAsync('0.0.0.0:50051', grpc.ServerCredentials.createInsecure(), (error) => {
-  if (error) throw error;
-  const metrics = createServer((_, response) => void register.metrics().then((text) => response.end(text)));
-  metrics.listen(9464, () => process.stdout.write('listening\n'));
-});
+await promisify(server.bindAsync.bind(server))('0.0.0.0:50051', grpc.ServerCredentials.createInsecure());
+
+const metrics = createServer((_, response) => void register.metrics().then((text) => response.end(text)));
+metrics.listen(9464, () => process.stdout.write('listening\n'));
