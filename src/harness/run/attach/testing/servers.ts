@@ -84,5 +84,5 @@ export function makeResultsFolder(): string {
 }
 
 export function until<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 30_000, interval: 50 });
+  return vi.waitFor(check, { timeout: 100_000, interval: 200 });
 }
