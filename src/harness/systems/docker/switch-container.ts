@@ -2,14 +2,18 @@
 // network tools and extra capabilities.
 
 import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { PACKAGE_ROOT, SOURCE_FOLDER } from '../../../runtime/package-files.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 import { NOT_EXPOSED } from './hidden-settings.ts';
 import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles } from './switch-files.ts';
+import { undefinedIfMissing } from './switch-wiring.ts';
+import { type FileMount, MountingContainer, planMounts } from './tool-mounts.ts';
 
 export interface SwitchContainerPlan {
   readonly name: string;
@@ -26,6 +30,12 @@ const INSTALL_AND_RUN = `{ command -v nft && command -v tc; } >/dev/null ||
   { echo 'the image lacks nftables or iproute2, and apt-get could not install them' >&2; exit 1; }
 exec node "$0"`;
 
+/** The program's files, for mounting. The manifest tells Node that they are modules. */
+const PROGRAM_FOLDER: readonly CopiedFile[] = [
+  { source: SOURCE_FOLDER, target: SWITCH_FOLDER, mode: 0o755 },
+  { source: join(PACKAGE_ROOT, 'package.json'), target: '/package.json', mode: 0o644 },
+];
+
 /** A tar archive without files. */
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
@@ -36,9 +46,17 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   const tools = given === undefined ? await toolFiles((await dockerode.version()).Arch) : undefined;
   const image = tools === undefined ? (given ?? DEFAULT_IMAGE) : await makeEmptyImage(engine);
   const [{ bindAddress }, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
-  const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup });
+  const start = (mounts?: readonly FileMount[]): Promise<ContainerHandle> => {
+    const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup, mounts });
+    return ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
+  };
+  const startWithCopies = async (): Promise<ContainerHandle> => {
+    await dockerode.getContainer(plan.name).remove({ force: true }).catch(undefinedIfMissing);
+    return start();
+  };
   try {
-    return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
+    const mounts = tools && (await planMounts(engine, [...tools, ...PROGRAM_FOLDER]));
+    return await (mounts === undefined ? start() : start(mounts).catch(startWithCopies));
   } catch (error) {
     // Remove the image here, because the later cleanup finds images only through their containers. If the container was created
     // after all, the engine refuses to remove the image, and the cleanup removes both container and image.
@@ -67,13 +85,15 @@ export async function makeEmptyImage(
 interface Setting extends SwitchContainerPlan {
   readonly bindAddress: string;
   readonly controlGroup: string | undefined;
+  /** Present if the tools and the program are mounted, and not copied. */
+  readonly mounts: readonly FileMount[] | undefined;
 }
 
-class SwitchContainer extends GenericContainer {
+class SwitchContainer extends MountingContainer {
   constructor(
     image: string,
     tools: readonly CopiedFile[] | undefined,
-    { name, labels, ports, bindAddress, controlGroup }: Setting,
+    { name, labels, ports, bindAddress, controlGroup, mounts }: Setting,
   ) {
     super(image);
     this.withName(name)
@@ -81,11 +101,15 @@ class SwitchContainer extends GenericContainer {
       .withUser('0')
       .withEntrypoint(['/bin/sh', '-c', INSTALL_AND_RUN, SWITCH_PROGRAM])
       .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
-      .withCopyFilesToContainer([...programFiles(), ...(tools ?? [])])
-      .withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }])
       // Needed to enter and change the network namespaces of other users' processes.
       .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    if (mounts === undefined) {
+      this.withCopyFilesToContainer([...programFiles(), ...(tools ?? [])]);
+      this.withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }]);
+    } else this.withFileMounts(mounts);
+    // Only entrances and apt-get need a network.
+    if (ports.length === 0 && tools !== undefined) this.withNetworkMode('none');
     Object.assign(this.createOpts, {
       // The engine closes the container's stdin when the harness disconnects for any reason. The switch then exits.
       OpenStdin: true,

@@ -39,10 +39,12 @@ interface Scraped {
 /** Returns the endpoints to scrape. Empty unless the scenario asks for metrics, because a scrape is an unscheduled request. */
 export function metricsAt(system: Scraped, askedFor: AskedFor | undefined): Launched['metrics'] {
   const { members, metrics, metricsPort = {} } = system;
+  const ports = new Map(Object.entries(metricsPort));
   const apart = members.flatMap(({ name, service, address }) => {
-    if (!Object.hasOwn(metricsPort, service)) return [];
+    const port = ports.get(name) ?? ports.get(service);
+    if (port === undefined) return [];
     const path = isList(metrics) ? undefined : typeof metrics === 'object' ? metrics[service] : metrics;
-    return [{ job: service, instance: name, endpoint: address.replace(/\d+$/, String(metricsPort[service])), path }];
+    return [{ job: service, instance: name, endpoint: address.replace(/\d+$/, String(port)), path }];
   });
   if (apart.length > 0 && metrics === undefined) return apart;
   const others = listAtOwnPorts(system, askedFor).filter(({ instance }) => !apart.some((each) => each.instance === instance));

@@ -3,14 +3,14 @@
 import { z } from 'zod';
 import { deferred } from '../../../../runtime/deferred.ts';
 import { integer, matching, oneOf, options, text } from '../../../options/options.ts';
-import type { FoundPlace } from '../../found/found-place.ts';
+import { type FoundPlace, memberName } from '../../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';
 
 export interface ExternalOptions {
   /**
    * host:port of the members, by service. Several members are called 'api-1', 'api-2' and so on.
-   * Requests that name only a path go to the last service.
+   * Requests that name only a path go to the last service. A service in `containers` that publishes no port has an empty list.
    */
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /**
@@ -18,7 +18,7 @@ export interface ExternalOptions {
    * machine. Maps member names to a process id, or the path of a file that contains it.
    */
   readonly processes?: Readonly<Record<string, number | string>>;
-  /** Members that faults may kill and pause, as a map from member name to container name or id. */
+  /** Members that faults may kill and pause, and whose network they may disturb, by container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
    * Restart commands, by member name. A command may run the member in the foreground, or exit as `systemctl start` does. Default:
@@ -36,7 +36,7 @@ export interface ExternalOptions {
   readonly protocol?: 'windtunnel' | 'etcd';
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
   readonly metrics?: MetricsPaths;
-  /** Ports of the metrics, by service, as in `{ api: 9464 }`. Their path defaults to '/metrics'. Default: the services' own ports. */
+  /** Ports of the metrics, by service or member, as in `{ api: 9464 }`. Their path defaults to '/metrics'. Default: the services' own ports. */
   readonly metricsPort?: Readonly<Record<string, number>>;
   /** PEM file of the CA that signed the certificates of Windtunnel's nodes. Default: no TLS. */
   readonly ca?: string;
@@ -93,13 +93,18 @@ const addresses = () => z.array(address(), 'must be a list of addresses');
 const byMember = <T extends z.ZodType>(what: T, message: string) => z.record(z.string(), what, message).default({});
 const PROCESS = "must be a process id > 1, or the path of a file that holds it, such as '/run/postgresql/15-main.pid'";
 
+/** Returns an empty address for each container of a service that publishes no port. */
+function listUnpublished(service: string, containers: object): string[] {
+  if (Object.hasOwn(containers, service)) return [''];
+  const addresses: string[] = [];
+  while (Object.hasOwn(containers, `${service}-${addresses.length + 1}`)) addresses.push('');
+  return addresses;
+}
+
 export const externalSchema = deferred(() =>
   options({
     kind: z.literal('external'),
-    services: byMember(
-      addresses().min(1, 'must have at least one address'),
-      'must be an object with the addresses of each service',
-    ),
+    services: byMember(addresses(), 'must be an object with the addresses of each service'),
     processes: byMember(
       z.union([z.number().int(PROCESS).gt(1, PROCESS), z.string().min(1, PROCESS)], PROCESS),
       "must be an object such as { api: '/run/api.pid' }",
@@ -117,9 +122,9 @@ export const externalSchema = deferred(() =>
     ca: text('a path').optional(),
     tokenFile: text('a path').optional(),
   }).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
-    const members = Object.entries(same.services).flatMap(([service, all]) =>
-      all.map((each, at): FoundPlace => {
-        const name = all.length === 1 ? service : `${service}-${at + 1}`;
+    const members = Object.entries(same.services).flatMap(([service, given]) =>
+      (given.length > 0 ? given : listUnpublished(service, containers)).map((each, at, all): FoundPlace => {
+        const name = memberName(service, at, all.length);
         const [process, container] = [processes[name], containers[name]];
         const common = { name, service, address: each };
         if (container !== undefined) return { ...common, control: { kind: 'container', container } };
@@ -128,6 +133,8 @@ export const externalSchema = deferred(() =>
     );
     const names = members.map(({ name }) => name);
     const refuse = (path: string[], message: string) => context.issues.push({ code: 'custom', path, message, input: undefined });
+    for (const service of Object.keys(same.services).filter((each) => !members.some((member) => member.service === each)))
+      refuse(['services', service], 'must have at least one address, or a container in the option containers');
     for (const [option, given] of Object.entries({ processes, containers, start }))
       for (const name of Object.keys(given).filter((each) => !names.includes(each)))
         refuse([option, name], `there is no such service instance: the option services defines ${names.join(', ') || 'none'}`);
@@ -138,15 +145,14 @@ export const externalSchema = deferred(() =>
     for (const name of strangersIn(same.metrics, same.services))
       refuse(['metrics', name], 'is not among the services: use a name from the option services');
     for (const name of Object.keys(same.metricsPort ?? {})) {
-      const hosts = same.services[name]?.map((each) => each.replace(/:\d+$/, ''));
-      if (hosts === undefined) refuse(['metricsPort', name], 'is not among the services: use a name from the option services');
-      else if (new Set(hosts).size < hosts.length)
-        refuse(
-          ['metricsPort', name],
-          'cannot be one port for several members on one host: list their URLs in the option metrics',
-        );
+      const meant = members.filter((member) => member.service === name || member.name === name);
+      const hosts = new Set(meant.map((member) => member.address.replace(/:\d+$/, '')));
+      if (meant.length === 0 || hosts.has(''))
+        refuse(['metricsPort', name], 'is no service or member with an address: use a name from the option services');
+      else if (hosts.size < meant.length)
+        refuse(['metricsPort', name], `cannot be one port for several members on one host: name each, such as '${name}-1'`);
     }
-    const last = Object.values(same.services).at(-1) ?? [];
+    const last = Object.values(same.services).findLast((all) => all.length > 0) ?? [];
     const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
     const said = {
       protocol: protocol !== undefined ? 'named' : mayBeOurs() ? 'assumed' : 'unknown',
