@@ -72,6 +72,6 @@ function victimProblems({ befalls }: FaultKind, fault: UntimedFault, path: strin
   const problems = selectorProblems(`${path}.target`, target, everybody, { one: befalls === 'member' });
   if (problems.length > 0) return problems;
   if (links === 'peers' && everybody.length === 1)
-    return [`${path}.links cannot be 'peers' in a system of one member: use 'clients', or remove the option`];
+    return [`${path}.links cannot be 'peers' in a system of one member: set links: 'clients'`];
   return [];
 }

@@ -46,7 +46,8 @@ export function consistencyProblems(scenario: ScenarioData): string[] {
     ...rowProblems(scenario),
     ...saturationProblems(scenario),
     ...systemProblems(scenario),
-    ...thresholdProblems(scenario),
+    // Each expression of a metric has the same problem.
+    ...new Set(thresholdProblems(scenario)),
     ...checkProblems(scenario),
   ];
 }

@@ -104,9 +104,7 @@ describe('a fault of the network', () => {
 
   test('a cluster of one node has no peers to keep away, but clients', () => {
     const hold = (links: string) => problemsOf({ kind: 'hold', ...onNode, links }, { nodes: 1 });
-    expect(hold('peers')).toBe(
-      "faulty: faults[0].links cannot be 'peers' in a system of one member: use 'clients', or remove the option",
-    );
+    expect(hold('peers')).toBe("faulty: faults[0].links cannot be 'peers' in a system of one member: set links: 'clients'");
     expect(hold('clients')).toBe('');
   });
 

@@ -6,7 +6,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { isUnmeasured } from '../result/evidence.ts';
 import { reasonsFor } from './decide.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
-import { isLateness, isMissedByLag } from './lateness.ts';
+import { isLateness } from './lateness.ts';
 
 /** Doubts about the measurement. They are listed, because older results give them the exit code of the failures beside them. */
 const DOUBTS: ReadonlySet<Reason['kind']> = new Set([
@@ -36,7 +36,7 @@ export function isLocalDoubt(reason: Reason, { thresholds }: ScenarioResult): bo
 
 /** Whether a doubt outranks missed thresholds. No doubt excuses failed operations, and lateness hides no wrong result. */
 export function spoilsOthers(doubt: Reason, scenario: ScenarioResult): boolean {
-  if (isLateness(doubt, scenario) || isMissedByLag(doubt, scenario) || isLocalDoubt(doubt, scenario)) return false;
+  if (doubt.kind === 'undecided-threshold' || isLateness(doubt, scenario) || isLocalDoubt(doubt, scenario)) return false;
   return scenario.script?.onlyThresholds === true || !reasonsFor(scenario).some((reason) => showsFailures(reason, scenario));
 }
 

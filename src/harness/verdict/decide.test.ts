@@ -86,6 +86,13 @@ test('an undecided threshold on failures is no failure', () => {
   expect(exitCode(scenario)).toBe(96);
 });
 
+test('a threshold that is undecided does not hide one that has failed', () => {
+  const scenario = healthy({ 'metric{name:hits_total}': 'count<45', response_time: 'med<100' });
+  Object.assign(scenario.thresholds[0] as object, { passed: false, undecided: true, observed: 38, bound: 'at least' });
+  Object.assign(scenario.thresholds[1] as object, { passed: false, observed: 405 });
+  expect(exitCode(scenario)).toBe(99);
+});
+
 test("a load's only operation is not reported beside its load", () => {
   const tries = [{ in: WARMUP, ok: 5 }, { failed: 9 }];
   expect(decideInWords(countedScenario({ tries, thresholds: { operations_failed: 'rate<0.9' } }))).toEqual([

@@ -127,9 +127,3 @@ function describeLoss(spoiled: readonly ThresholdResult[], hasUnsent: boolean, s
 export function isLateness(reason: Reason, scenario: ScenarioResult): boolean {
   return reason.kind === 'invalid' && classifyInvalid(scenario)[reason.invalid] === 'lateness';
 }
-
-/** Whether a reason is about a threshold that only the generator's lag has broken. No other measured response time is undecided. */
-export function isMissedByLag(reason: Reason, { thresholds }: ScenarioResult): boolean {
-  const result = reason.kind === 'undecided-threshold' ? thresholds[reason.threshold] : undefined;
-  return result?.observed !== undefined && metricNameOf(result.metric) === 'response_time';
-}

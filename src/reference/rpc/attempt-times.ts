@@ -11,7 +11,11 @@ export const OUT_OF_TIME: ReadonlySet<ErrorCode> = new Set(['expired', 'deadline
 export class Overruns {
   readonly #addresses = new Set<string>();
 
-  add({ address }: Endpoint): void {
+  /** The error's message of the latest attempt that ran out of time. */
+  message = '';
+
+  add({ address }: Endpoint, message: string): void {
+    this.message = message;
     this.#addresses.add(address);
   }
 

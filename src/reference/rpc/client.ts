@@ -15,6 +15,7 @@ import { RetryError } from '../retry/retry-error.ts';
 import { type Attempt, RetryPolicy } from '../retry/retry-policy.ts';
 import type { SqlValue } from '../store/bytes.ts';
 import { classify } from '../store/sql-text.ts';
+import { plural } from '../../runtime/numbers.ts';
 import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { OUT_OF_TIME, Overruns } from './attempt-times.ts';
 import { type AttemptTrace, CallTrace } from './call-trace.ts';
@@ -238,7 +239,7 @@ class SessionClient implements ConnectedClient {
         signal,
       });
     } catch (error) {
-      const failure = this.#failure(error, kind, timeoutMs);
+      const failure = this.#failure(error, kind, timeoutMs, operation.overruns);
       code = failure.code;
       throw failure;
     } finally {
@@ -282,7 +283,7 @@ class SessionClient implements ConnectedClient {
     } catch (error) {
       let failure = toRpcError(error);
       if (OUT_OF_TIME.has(failure.code) && timeoutMs < remainingMs) {
-        (operation.overruns ??= new Overruns()).add(endpoint);
+        (operation.overruns ??= new Overruns()).add(endpoint, failure.message);
         // The node took the attempt's time for the deadline, but the operation has more.
         failure = new RpcError('attempt-timeout', failure.message, { maybeApplied: failure.maybeApplied, cause: failure });
       }
@@ -334,7 +335,7 @@ class SessionClient implements ConnectedClient {
   }
 
   /** Combines what the attempts revealed into the caller's error. */
-  #failure(error: unknown, kind: 'read' | 'write', timeoutMs: number): RpcError {
+  #failure(error: unknown, kind: 'read' | 'write', timeoutMs: number, overruns: Overruns | undefined): RpcError {
     if (!(error instanceof RetryError)) return kind === 'read' ? definite(toRpcError(error)) : toRpcError(error);
     const cause = error.cause instanceof RpcError ? error.cause : undefined;
     // A read changes nothing. A write is applied at most once, so a response from the state machine tells the outcome of all
@@ -345,7 +346,11 @@ class SessionClient implements ConnectedClient {
     if (error.reason === 'aborted') return new RpcError('cancelled', 'the caller cancelled', details);
     if (error.reason === 'deadline') {
       const last = cause ? `; the last attempt: ${cause.message}` : '';
-      return new RpcError('deadline-exceeded', `no response within ${timeoutMs} ms (${error.attempts} attempts)${last}`, details);
+      // The last attempt may only have looked for the leader, after the statement itself took too long.
+      const earlier =
+        overruns === undefined || overruns.message === cause?.message ? '' : `; an earlier one: ${overruns.message}`;
+      const attempts = plural(error.attempts, 'attempt');
+      return new RpcError('deadline-exceeded', `no response within ${timeoutMs} ms (${attempts})${last}${earlier}`, details);
     }
     if (error.reason === 'budget') this.#metrics?.budgetExhausted(kind);
     const budget = error.reason === 'budget' ? ' (not tried again: the retry budget is used up)' : '';

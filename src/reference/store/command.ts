@@ -56,7 +56,7 @@ export function encodeCommand(command: Command): Uint8Array {
   for (const value of command.params) writer.value(value);
   if (writer.length > MAX_COMMAND_BYTES)
     throw new CommandError(
-      `the write has ${writer.length} bytes, and the limit is ${MAX_COMMAND_BYTES}: store large values in parts`,
+      `the write has ${writer.length} bytes, and the limit is ${MAX_COMMAND_BYTES}: send large values in parts`,
     );
   return lastingCopy(writer.view());
 }

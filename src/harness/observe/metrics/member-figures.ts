@@ -50,7 +50,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
     if (!periods.some((period) => early < period.endMs && late >= period.startMs)) continue;
     most += piece.most;
     if (periods.some((period) => early >= period.startMs && late <= period.endMs)) least += piece.least;
-    if (isWithin(periods, late)) likely += piece.least;
+    if (isWithin(periods, (from + to) / 2)) likely += piece.least;
     if (piece.doubt !== undefined) doubts.push(piece.doubt);
   }
   const unit = expression.aggregation.kind === 'rate' ? sum(periods.map((each) => each.endMs - each.startMs)) / 1_000 : 1;

@@ -92,6 +92,11 @@ function threshold(metric: string, text: string): Threshold {
 }
 
 describe('counters', () => {
+  test("a scrape that is a little late for a fault's start does not add the second before it", async () => {
+    const answers = [-5, 2_000, 3_030, 4_000, 5_000].map((atMs, at) => ({ atMs, text: requests(10 * at) }));
+    expect(await judged({ 'api/api': answers }, 'requests_total,phase:fault', 'count>0')).toMatchObject({ observed: 20 });
+  });
+
   test.each([
     ['a new series counts from zero', [null, null, null, 7, 7, 7, 7], 7],
     ['what was there before the load does not count', [40, 40, 40, 40, 40, 40, 40], 0],

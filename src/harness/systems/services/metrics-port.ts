@@ -34,7 +34,7 @@ export function nameMetricsPort<Service extends WithPorts>(service: Service, con
     names.length === 0
       ? `the service has no port '${metricsPort}': give its number, or add that name to \`ports\``
       : `must be one of the service's \`ports\`: ${names.join(', ')}`;
-  context.addIssue({ code: 'custom', path: ['metricsPort'], message });
+  context.addIssue({ code: 'custom', path: ['metricsPort'], message, input: metricsPort });
   return service;
 }
 

@@ -45,7 +45,8 @@ export function briefThresholds(scenario: ScenarioResult): Table[] {
     rank: RANK.verdict,
     keep: 1,
     tone: 'bad',
-    more: (count) => `✗ ${others(count, missed)} did not hold`,
+    more: (count) =>
+      `✗ ${others(count, missed)} ${missed.some(({ undecided }) => undecided) ? 'failed or undecided' : 'did not hold'}`,
   };
   const ofUnjudged: Shortening = { ...ofHeld, tone: 'doubtful', more: (count) => `? ${others(count, unjudged)} undecided` };
   const toRows = (all: readonly ShownThreshold[], shortening: Shortening): Row[] =>
