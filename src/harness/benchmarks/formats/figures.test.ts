@@ -167,6 +167,44 @@ test("cargo's targets tell equal names apart, and a target that ran twice has tw
   expect(valuesOf(json + parse(10) + json + parse(20))).toEqual({ parse: 15 });
 });
 
+describe('hyperfine 2', () => {
+  const timed = (command: string, seconds: number[], more: object = {}, code = 0): object => ({
+    command,
+    measurements: seconds.map((value) => ({ time_wall_clock: { value, unit: 'second' }, exit_code: code })),
+    ...more,
+  });
+  const exported = (results: object[], version = 2): string => JSON.stringify({ schema_version: version, results });
+
+  test('the median of the wall times is read, under the name and the parameters of version 1', () => {
+    const sized = (value: string): object => ({ parameters: { size: { value } } });
+    const results = [timed('./a', [3, 1, 2], { name: 'start' }), timed('./b', [1], sized('1')), timed('./b', [4], sized('9'))];
+    expect(valuesOf(exported(results))).toEqual({ start: 2e9, './b size=1': 1e9, './b size=9': 4e9 });
+  });
+
+  test('a failed run and an unknown version are refused', () => {
+    expect(() => valuesOf(exported([timed('./a', [1], {}, 1)]))).toThrow("'./a' failed while it was timed");
+    expect(() => valuesOf(exported([timed('./a', [1])], 3))).toThrow('schema_version');
+  });
+});
+
+test("libtest's format is read in any unit, and less is better", () => {
+  const text = 'test parse ... bench: 1,200 ns/iter (+/- 9)\ntest digest ... bench: 3100 cycles/iter (+/- 11)\n';
+  expect(readFigures(text, 'x')?.figures).toMatchObject([
+    { id: 'parse', value: 1_200 },
+    { id: 'digest cycles/iter', value: 3_100, better: 'lower' },
+  ]);
+});
+
+test.each([
+  ['test a ... bench: 12 ns/iter (+/- 1)\ntest b ... warming up', 'bench: 15 ns/iter (+/- 1)'],
+  ['test a ... bench: 12 ns/iter (+/- 1)', 'test b ... bench: NaN ns/iter (+/- 1)'],
+  ['a time: [1.0 ns 1.1 ns 1.2 ns]', 'b time: [1e3 cycles 2e3 cycles 3e3 cycles]'],
+  ['BenchmarkA 10 12 ns/op', 'BenchmarkB 10 12 ns/op done'],
+  ['BenchmarkA 10 12 ns/op', '[b] BenchmarkB 10 12 ns/op'],
+])('after %j, the result %j is refused and not skipped', (readable, line) => {
+  expect(() => valuesOf(`${readable}\n${line}\n`)).toThrow(`the result '${line}' cannot be read`);
+});
+
 test("hyperfine's parameters tell equal commands apart", () => {
   const results = ['1', '2'].map((size) => ({ command: 'a', median: Number(size), parameters: { size } }));
   expect(valuesOf(JSON.stringify({ results }))).toEqual({ 'a size=1': 1e9, 'a size=2': 2e9 });

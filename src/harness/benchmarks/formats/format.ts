@@ -1,8 +1,11 @@
 // The interface of a parser for another benchmark runner's output, and the data that it returns.
 
 import type { z } from 'zod';
+import { excerpt } from '../../../runtime/plain-text.ts';
 import { problems } from '../../result/storage/checked-json.ts';
 import { ResultError } from '../../result/storage/error.ts';
+
+const MAX_LINE_LENGTH = 200;
 
 /** Values of one benchmark in one unit, as the runner states them. */
 export interface RunnerReading {
@@ -55,4 +58,12 @@ export function fitted<T>(schema: z.ZodType<T>, json: unknown): T {
   const checked = schema.safeParse(json);
   if (checked.success) return checked.data;
   throw new ResultError('invalid', problems(checked.error));
+}
+
+/** Refuses a line that is plainly a result, because skipping it would hide its benchmark. @throws ResultError */
+export function refuseLine(line: string): never {
+  throw new ResultError(
+    'invalid',
+    `the result '${excerpt(line, MAX_LINE_LENGTH)}' cannot be read. If the benchmark prints text of its own, remove that output`,
+  );
 }

@@ -2,10 +2,12 @@
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { ResultError } from '../../result/storage/error.ts';
-import type { Format, RunnerReading } from './format.ts';
+import { type Format, refuseLine, type RunnerReading } from './format.ts';
 
 const NAME = /^Benchmark(?!\p{Ll})(\S*)/u;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$|^[+-]?Inf$|^NaN$/i;
+/** Matches the iterations and the time of a result, whatever stands around them. */
+const ANY_RESULT = /\d\s+[\d.,]+ ns\/op\b/;
 const FAILURE = /^\s*--- FAIL: .*|^FAIL\b.*|^panic: .*/m;
 
 /** Go appends GOMAXPROCS to each name, unless it is 1. */
@@ -60,9 +62,11 @@ function linesOf(text: string) {
     if (unit !== undefined) directions.set(unit, better as 'lower' | 'higher');
     const named = NAME.exec(line)?.[1];
     begun = named ?? begun;
-    if (begun === undefined) continue;
     const values = (named === undefined ? undefined : valuesOf(line.split(/\s+/).slice(1))) ?? valuesAfterText(line);
-    if (values === undefined) continue;
+    if (begun === undefined || values === undefined) {
+      if (ANY_RESULT.test(line)) refuseLine(line);
+      continue;
+    }
     lines.push({ place: settings.has('pkg') ? `${settings.get('pkg')}/` : '', name: begun, values });
     begun = undefined;
   }
