@@ -14,6 +14,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { peek } from '../../../../runtime/peek.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
 import { exportsPlugin } from './vitest-exports-plugin.ts';
@@ -94,6 +95,11 @@ class Worker extends EventEmitter {
   }
 
   send(message: unknown): boolean {
+    // vitest stops a worker after the file's run, when its client has left. Without a reply, closing would wait for a timeout.
+    if (peek(message, '__vitest_worker_request__') === true && peek(message, 'type') === 'stop') {
+      systemClock.scheduleImmediate(() => this.emit('message', { type: 'stopped', __vitest_worker_response__: true }));
+      return true;
+    }
     const sent: unknown = this.#isJson && !Buffer.isBuffer(message) ? JSON.parse(JSON.stringify(message)) : message;
     send(this.#client, { is: 'relay', message: sent });
     return true;
