@@ -4,6 +4,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
+import { isThenable } from './runners/offers.ts';
 
 /**
  * Target duration of a sample. It is long enough that reading the clock (about 50 ns) and a timer interrupt (a few us) do not
@@ -17,22 +18,41 @@ export const MAX_CALLS = 10_000_000;
 /** Receives results, so that the compiler cannot drop the work. */
 const sink: { value: unknown } = { value: undefined };
 
-export type Batch = () => void | Promise<void>;
+/** Makes its calls. Returns a promise if one of them did, so a caller must await any result but undefined. */
+export type Batch = () => undefined | Promise<void>;
 
-export function batchOf(
-  { operation, kind, timeCalls }: Pick<ReadyBenchmark, 'operation' | 'kind' | 'timeCalls'>,
-  calls: number,
-): Batch {
+let awaitedCalls = 0;
+
+/** Returns how many calls of this process's batches have returned a promise so far. */
+export function countAwaited(): number {
+  return awaitedCalls;
+}
+
+export function batchOf({ operation, timeCalls }: Pick<ReadyBenchmark, 'operation' | 'timeCalls'>, calls: number): Batch {
   if (timeCalls !== undefined) return async () => void (await timeCalls(calls));
-  return kind === 'async' ? () => awaitTimes(operation, calls) : () => callTimes(operation, calls);
+  return () => callTimes(operation, calls);
 }
 
-function callTimes(operation: () => unknown, calls: number): void {
-  for (let call = 0; call < calls; call++) sink.value = operation();
+/** Every result is tested, because a cache or a buffer returns a promise from only some of its calls. */
+function callTimes(operation: () => unknown, calls: number): ReturnType<Batch> {
+  for (let call = 1; call <= calls; call++) {
+    const result = operation();
+    if (isThenable(result)) return awaitTimes(result, operation, calls - call);
+    sink.value = result;
+  }
+  return undefined;
 }
 
-async function awaitTimes(operation: () => unknown, calls: number): Promise<void> {
-  for (let call = 0; call < calls; call++) sink.value = await operation();
+async function awaitTimes(first: PromiseLike<unknown>, operation: () => unknown, calls: number): Promise<void> {
+  awaitedCalls++;
+  sink.value = await first;
+  for (let call = 0; call < calls; call++) {
+    const result = operation();
+    if (isThenable(result)) {
+      awaitedCalls++;
+      sink.value = await result;
+    } else sink.value = result;
+  }
 }
 
 /** Returns a result, and keeps it so that the compiler cannot drop the work. */
@@ -53,7 +73,7 @@ export function emptySink(): void {
  */
 export function primeLoops(): void {
   let count = 0;
-  for (const operation of [() => count++, () => [count], () => `${count}`]) callTimes(operation, 5_000);
+  for (const operation of [() => count++, () => [count], () => `${count}`]) void callTimes(operation, 5_000);
   emptySink();
 }
 
@@ -73,7 +93,7 @@ const EMPTY_OPERATIONS: readonly (() => unknown)[] = [() => undefined, () => nul
 export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): number {
   const msOf = (each: () => unknown) => {
     const startMs = clock.now();
-    callTimes(each, COMPARED_CALLS);
+    void callTimes(each, COMPARED_CALLS);
     return clock.now() - startMs;
   };
   const ratios = Array.from({ length: COMPARISONS }, (_, at) => {
@@ -85,7 +105,8 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
 
 /**
  * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs batches for `budgetMs`, and at
- * least one batch. The result comes from the last batches, because the code is compiled by then.
+ * least one batch. The result comes from the last batches, because the code is compiled by then. If only some calls return a promise,
+ * a sample gets enough calls to include one of them.
  * @throws Error if even `MAX_CALLS` calls take no measurable time
  */
 export async function calibrate(
@@ -97,11 +118,14 @@ export async function calibrate(
 ): Promise<number> {
   const endMs = clock.now() + budgetMs;
   const recent: number[] = [];
+  const awaitedBefore = awaitedCalls;
+  let allCalls = 0;
   let calls = 1;
   do {
     const startMs = clock.now();
     await batchOf(benchmark, calls)();
     const elapsedMs = clock.now() - startMs;
+    allCalls += calls;
     // Fail here, or tinybench would sample forever, because it stops only when its samples add up to its budget.
     if (elapsedMs === 0 && calls === MAX_CALLS)
       throw new Error(
@@ -112,7 +136,11 @@ export async function calibrate(
     // A batch of microseconds predicts one of milliseconds badly, so grow the batch at most tenfold at a time.
     calls = Math.min(calls * 10, callsPerSample(calls, elapsedMs, sampleMs));
   } while (clock.now() < endMs && !signal.aborted);
-  return highMedianOf(recent);
+  const awaited = awaitedCalls - awaitedBefore;
+  if (awaited === 0 || awaited === allCalls) return highMedianOf(recent);
+  // The last batches may all have missed the promises, and would then ask for a sample that lasts seconds.
+  const byMean = callsPerSample(allCalls, clock.now() - (endMs - budgetMs), sampleMs);
+  return Math.min(MAX_CALLS, Math.max(byMean, Math.round(allCalls / awaited)));
 }
 
 function callsPerSample(calls: number, elapsedMs: number, sampleMs: number): number {

@@ -30,7 +30,7 @@ export interface OperationBenchmark extends Named {
    * drop the work.
    */
   readonly operation: () => unknown;
-  /** Whether `operation` returns a promise to await. Default: inferred from the first call. */
+  /** Whether `operation` returns a promise. Default: inferred. Every promise is awaited, also if only some calls return one. */
   readonly kind?: 'sync' | 'async';
   /** Operations in one call, such as 64 for a batch of 64 appends. Default: 1. */
   readonly operationsPerCall?: number;

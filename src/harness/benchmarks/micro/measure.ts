@@ -7,7 +7,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { Clock } from '../../../runtime/clock.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
-import { batchOf, calibrate, emptySink } from './batch.ts';
+import { type Batch, batchOf, calibrate, countAwaited, emptySink } from './batch.ts';
 import type { Benchmark } from './benchmark.ts';
 import { countTwice, doubtOf, failed } from './doubts.ts';
 import { type CheckedSample, checkSpeed, findQuietMs } from './quiet-time.ts';
@@ -85,6 +85,7 @@ async function measureUntil(
   signal: AbortSignal,
 ): Promise<Microbenchmark> {
   const benchmark = await getReady(declared);
+  const awaitedBefore = countAwaited();
   const isWarm = await warmer?.warmUp(benchmark, signal);
   const calls = await calibrate(benchmark, clock, timeBudgetMs * WARM_UP_SHARE, signal);
   const { samplesMs, checked, allocatedBytes } = await sample(
@@ -96,7 +97,8 @@ async function measureUntil(
   );
   const operationsPerSample = calls * benchmark.operationsPerCall;
   const nanoseconds = summarise(samplesMs.map((ms) => (ms * 1e6) / operationsPerSample));
-  const doubt = doubtOf(benchmark, nanoseconds.median, clock);
+  const kind = countAwaited() > awaitedBefore ? 'async' : benchmark.kind;
+  const doubt = doubtOf({ ...benchmark, kind }, nanoseconds.median, clock);
   if (doubt !== undefined) return { id, status: 'idle', error: doubt, samples: samplesMs.length, operationsPerSample };
   const counts = await countTwice(benchmark);
   // The allocations of hooks cannot be separated from those of the calls.
@@ -116,13 +118,20 @@ async function measureUntil(
   };
 }
 
+interface Sampled {
+  readonly samplesMs: readonly number[];
+  readonly checked: readonly CheckedSample[];
+  readonly allocatedBytes: number;
+}
+
+/** Samples a synchronous operation without a pause. Begins again, asynchronously, if a call returns a promise. */
 async function sample(
   benchmark: ReadyBenchmark,
   calls: number,
   budgetMs: number,
   { clock, now }: { readonly clock: Clock; readonly now: () => number },
   signal: AbortSignal,
-) {
+): Promise<Sampled> {
   const allocated = { before: 0, after: 0 };
   const bench = new Bench({
     time: budgetMs,
@@ -145,9 +154,11 @@ async function sample(
     return { overriddenDuration: ownMs ?? costMs, overriddenIterationCost: costMs };
   };
   const batch = batchOf(benchmark, calls);
+  let unawaited: ReturnType<Batch>;
   const timeSync = () => {
     const startMs = now();
-    void batch();
+    unawaited = batch();
+    if (unawaited !== undefined) throw new Error('a synchronous run cannot wait for a promise');
     return record(startMs);
   };
   const timeAsync = async () => {
@@ -165,6 +176,10 @@ async function sample(
     afterAll: () => void (allocated.after = getHeapStatistics().total_allocated_bytes),
   });
   const [task] = benchmark.kind === 'async' ? await bench.run() : bench.runSync();
+  if (unawaited !== undefined) {
+    await unawaited;
+    return sample({ ...benchmark, kind: 'async' }, calls, budgetMs, { clock, now }, signal);
+  }
   return { samplesMs: samplesOf(task), checked, allocatedBytes: allocated.after - allocated.before };
 }
 

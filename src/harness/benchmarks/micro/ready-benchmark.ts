@@ -2,6 +2,7 @@
 
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
+import { isThenable } from './runners/offers.ts';
 
 export interface SelfTimed {
   /**
@@ -12,6 +13,7 @@ export interface SelfTimed {
 }
 
 export interface ReadyBenchmark extends SelfTimed {
+  /** The declared kind, or that of the first call. Later calls of a 'sync' operation may still return promises. */
   readonly kind: 'sync' | 'async';
   readonly operation: () => unknown;
   readonly operationsPerCall: number;
@@ -54,7 +56,7 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     return { kind: 'async', operation, operationsPerCall, count, isProcess: false, timeCalls };
   }
   const result = operation();
-  const isPromise = typeof (result as PromiseLike<unknown> | undefined)?.then === 'function';
+  const isPromise = isThenable(result);
   if (benchmark.kind === 'sync' && isPromise) {
     // Handle a rejection here, or it would be unhandled and end the process.
     await Promise.resolve(result).catch(() => undefined);

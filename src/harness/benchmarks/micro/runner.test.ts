@@ -56,6 +56,25 @@ describe('measuring', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
+  test.each([2, 10, 1_000])(
+    'a promise that only one of %i calls returns is awaited, and counts in the median',
+    async (period) => {
+      const clock = new VirtualClock();
+      let calls = 0;
+      const flush = async (): Promise<void> => {
+        await Promise.resolve();
+        clock.advance(10);
+      };
+      const operation = (): Promise<void> | undefined => {
+        clock.advance(0.0001);
+        return ++calls % period === 0 ? flush() : undefined;
+      };
+      const [result] = await run([suiteOf('s', { name: 'append', operation })], { clock, timeBudgetMs: 400 });
+      expect((result?.nanoseconds?.median ?? 0) / (1e7 / period + 100)).toBeCloseTo(1, 0);
+      expect(clock.now()).toBeLessThan(800);
+    },
+  );
+
   test('between the samples of a synchronous operation nothing else gets a turn', async () => {
     const clock = new VirtualClock();
     let [inTurn, most, goesOn] = [0, 0, false];

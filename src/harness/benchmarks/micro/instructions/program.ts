@@ -9,7 +9,7 @@ import { setImmediate } from 'node:timers';
 import { known } from '../../../../runtime/assert.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
-import { batchOf, primeLoops } from '../batch.ts';
+import { batchOf, countAwaited, primeLoops } from '../batch.ts';
 import { loadBenchmark } from '../load.ts';
 import type { ReadyBenchmark } from '../ready-benchmark.ts';
 import { ANSWER_FILE, type CountAnswer, type CountJob, DUMP_FILE, VGDB_PREFIX } from './protocol.ts';
@@ -86,6 +86,7 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
     const made = Math.ceil(wanted);
     return (instructionsOf(batchOf(benchmark, made)) * wanted) / made;
   });
+  if (countAwaited() > 0) return { is: 'asynchronous' };
   return { is: 'counted', perOperation: perCall / benchmark.operationsPerCall, isSteady };
 }
 

@@ -72,5 +72,5 @@ export async function andThen<T>(work: Promise<T>, end: () => Promise<void>): Pr
 }
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
+  return typeof value === 'object' && value !== null && typeof (value as PromiseLike<unknown>).then === 'function';
 }

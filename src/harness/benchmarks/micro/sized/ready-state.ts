@@ -4,7 +4,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import type { SizedBenchmark, SizedState } from '../benchmark.ts';
 import { getReady, type ReadyBenchmark } from '../ready-benchmark.ts';
 
-export interface ReadyState extends Pick<ReadyBenchmark, 'operation' | 'kind' | 'operationsPerCall'>, Pick<SizedState, 'probe'> {
+export interface ReadyState extends Pick<ReadyBenchmark, 'operation' | 'operationsPerCall'>, Pick<SizedState, 'probe'> {
   readonly firstCallMs: number;
 }
 
@@ -33,11 +33,11 @@ export async function startState(benchmark: SizedBenchmark, size: number, cleanu
   if (state.probe !== undefined && typeof state.probe !== 'function')
     throw new TypeError(`the probe that start(${size}) returns must be a function, not ${typeof state.probe}`);
   const startMs = systemClock.now();
-  const { operation, kind, operationsPerCall } = await getReady({
+  const { operation, operationsPerCall } = await getReady({
     name: benchmark.name,
     operation: state.operation.bind(state),
     operationsPerCall: state.operationsPerCall ?? 1,
   });
   const firstCallMs = systemClock.now() - startMs;
-  return { operation, kind, operationsPerCall, firstCallMs, ...(state.probe && { probe: state.probe.bind(state) }) };
+  return { operation, operationsPerCall, firstCallMs, ...(state.probe && { probe: state.probe.bind(state) }) };
 }

@@ -11,7 +11,7 @@ import { highMedianOf } from '../../../../runtime/median.ts';
 import { assert, known, unreachable } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../../runtime/random.ts';
-import { batchOf, calibrate, emptySink, MAX_CALLS, primeLoops } from '../../../benchmarks/micro/batch.ts';
+import { batchOf, calibrate, countAwaited, emptySink, MAX_CALLS, primeLoops } from '../../../benchmarks/micro/batch.ts';
 import type { Benchmark } from '../../../benchmarks/micro/benchmark.ts';
 import { countTwice, doubtOf, failed } from '../../../benchmarks/micro/doubts.ts';
 import { watchHelperThreads } from '../../../benchmarks/micro/helper-threads.ts';
@@ -86,9 +86,13 @@ async function sizeOfSample(): Promise<{ readonly calls: number; readonly sample
   let calls = await calibrate(each, ownTime, CALIBRATION_MS, never, SAMPLE_MS);
   let sampleMs = 0;
   for (let attempt = 0; attempt < SIZE_ATTEMPTS; attempt++) {
+    const awaitedBefore = countAwaited();
     sampleMs = await timeBatch(calls);
-    if (sampleMs >= SAMPLE_MS / 2 && (sampleMs <= 2 * SAMPLE_MS || calls === 1)) break;
-    calls = Math.max(1, Math.min(MAX_CALLS, Math.round((calls * SAMPLE_MS) / sampleMs)));
+    // A sample without a promise would leave out the slow calls of an operation that returns one only sometimes.
+    const awaited = countAwaited() - awaitedBefore;
+    const minCalls = awaited === 0 ? 1 : Math.round(calls / awaited);
+    if (sampleMs >= SAMPLE_MS / 2 && (sampleMs <= 2 * SAMPLE_MS || calls === minCalls)) break;
+    calls = Math.max(minCalls, Math.min(MAX_CALLS, Math.round((calls * SAMPLE_MS) / sampleMs)));
   }
   return { calls, sampleMs };
 }
@@ -110,11 +114,13 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const before = process.resourceUsage();
   const clockStartMs = clock.now();
   const startMs = ownTime.now();
-  // Awaiting a value that is not a promise would cost a turn of the microtask queue.
   let timedMs: number | undefined;
   if (each.timeCalls !== undefined) timedMs = await each.timeCalls(calls);
-  else if (each.kind === 'async') await batch();
-  else void batch();
+  else {
+    // Awaiting a value that is not a promise would cost a turn of the microtask queue.
+    const pending = batch();
+    if (pending !== undefined) await pending;
+  }
   const workStartMs = clock.now();
   work?.();
   const workMs = work === undefined ? 0 : clock.now() - workStartMs;
@@ -245,8 +251,9 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
     case 'check-work': {
       await warm(command.calls);
       const { nanoseconds } = await sample(command.calls, undefined);
-      const doubt = doubtOf(theBenchmark(), nanoseconds, clock);
-      return { is: 'checked-work', nanoseconds, isAsync: theBenchmark().kind === 'async', ...(doubt !== undefined && { doubt }) };
+      const kind = countAwaited() > 0 ? 'async' : theBenchmark().kind;
+      const doubt = doubtOf({ ...theBenchmark(), kind }, nanoseconds, clock);
+      return { is: 'checked-work', nanoseconds, isAsync: kind === 'async', ...(doubt !== undefined && { doubt }) };
     }
     case 'count':
       return visitFile(command, count);
