@@ -5,15 +5,15 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
-import { kindOf, NAMED_BENCHMARK } from './file-kind.ts';
-import { findRoot, findVitest } from './runners/vitest-project.ts';
+import { type FileKind, kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { chooseVitest, findRoot, findVitest } from './runners/vitest-project.ts';
 import { askVitest } from './runners/vitest-servers.ts';
 import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
 
 /** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
 
-/** Other common places for benchmarks. Files found there are reported, but not run. */
+/** Other common places for benchmarks. Files found there are run only if the usual places have none. */
 const LIKELY_PATTERNS = ['**/{bench,benches,benchmark,benchmarks,perf}/**/*', '**/*bench*.*'];
 
 const MODULE = /\.([cm]?[jt]s|[jt]sx)$/;
@@ -28,10 +28,17 @@ const BUILT = new Set(['dist', 'build', 'coverage', 'results', ...DEPENDENCIES])
 /**
  * Modules that may hold benchmarks, sorted, relative to `project`. Tests and declarations are left
  * out.
- * @param patterns globs of files, or of folders whose own files count. Default: `DEFAULT_PATTERNS`
+ * @param patterns globs of files, or of folders whose own files count. Default: `DEFAULT_PATTERNS`, or else `LIKELY_PATTERNS`
  */
-export function suiteFiles(project: string, patterns: readonly string[] | undefined): Promise<string[]> {
-  return patterns === undefined ? modulesOf(project, DEFAULT_PATTERNS, BUILT) : modulesOf(project, patterns, DEPENDENCIES);
+export async function suiteFiles(project: string, patterns: readonly string[] | undefined): Promise<string[]> {
+  if (patterns !== undefined) return modulesOf(project, patterns, DEPENDENCIES);
+  const usual = await modulesOf(project, DEFAULT_PATTERNS, BUILT);
+  if (usual.length > 0 || configuresBenchmarks(project)) return usual;
+  return (await modulesOf(project, LIKELY_PATTERNS, BUILT)).filter((file) => usesRunner(kindOf(join(project, file))));
+}
+
+function usesRunner({ is, text }: FileKind): boolean {
+  return is === 'script' || (is === 'vitest' && /\bbench\s*[(.]/.test(text));
 }
 
 async function modulesOf(project: string, patterns: readonly string[], skipped: ReadonlySet<string>): Promise<string[]> {
@@ -89,7 +96,7 @@ export async function benchmarkFiles(
     if (isRunner || usual.includes(file) || files.includes(file)) continue;
     const kind = kindOf(join(project, file));
     if (kind.is === 'unsupported') skipped.push({ file, reason: kind.reason });
-    else if (kind.is === 'script' || (kind.is === 'vitest' && /\bbench\s*[(.]/.test(kind.text)))
+    else if (usesRunner(kind))
       skipped.push({ file, reason: `it is not in bench/, and not named *.bench.*: add --benchmarks '${file}'` });
   }
   return { files, skipped };
@@ -119,10 +126,9 @@ export async function mayHaveBenchmarks(project: string, patterns: readonly stri
 
 /** Starts the server that a file for vitest will use, and lets it search for its files. False for any other file. */
 export async function startVitestFor(project: string, file: string, forbidden: string | undefined): Promise<boolean> {
-  const folder = dirname(join(project, file));
-  const vitest = findVitest(folder);
+  const { vitest, ...root } = chooseVitest(project, dirname(join(project, file)));
   if (vitest === undefined || kindOf(join(project, file)).is !== 'vitest') return false;
-  await askVitest({ ...findRoot(project, folder), vitest, project, forbidden }, { do: 'find-files' });
+  await askVitest({ ...root, vitest, project, forbidden }, { do: 'find-files' });
   return true;
 }
 

@@ -1,4 +1,5 @@
-// Child process that finds a project's suites, or lists or measures one file. No file is slowed by the code of another one.
+// Child process that finds a project's suites, lists one file, or measures one benchmark. V8 compiles a function for the
+// values that it has seen, so a benchmark in a shared process would be slowed by those before it.
 //
 // Started in the project's folder with an IPC channel. Handles one `FileJob`, and then exits.
 
@@ -8,8 +9,7 @@ import type { ListedBenchmark } from './names.ts';
 import { type BenchmarkFile, listFile, type Listing, runFile } from './load.ts';
 import { failed } from './doubts.ts';
 import { OwnTime } from './own-time.ts';
-import { isTimed } from './ready-benchmark.ts';
-import { type MicroOptions, type MicroProgress, runSuites } from './runner.ts';
+import { type LeftOut, type MicroOptions, type MicroProgress, runSuites } from './runner.ts';
 import { MachineSpeed } from './yardstick.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Benchmark } from './benchmark.ts';
@@ -25,17 +25,21 @@ export interface RepeatPlan {
   readonly timeLimitMs: number;
   /** Whether each benchmark first runs until it is warm. */
   readonly warmsUp: boolean;
-  /** Ids of the benchmarks to measure. Those with a time are not counted again. Undefined in the first repeat. */
-  readonly again: readonly string[] | undefined;
+  /** Whether benchmarks with a time are counted too. */
+  readonly isFirst: boolean;
 }
 
-type SuiteJob = BenchmarkFile & RepeatPlan & { readonly do: 'measure-suite'; readonly filter: string };
+interface SuiteJob extends BenchmarkFile, RepeatPlan {
+  readonly do: 'measure-suite';
+  readonly filter: string;
+  /** The benchmarks to measure. If undefined, the first one with a time is measured, and the others are reported as left out. */
+  readonly ids: readonly string[] | undefined;
+}
 
 export type FileJob =
   | { readonly do: 'discover'; readonly project: string; readonly patterns: readonly string[] | undefined }
   | (BenchmarkFile & { readonly do: 'list'; readonly filter: string })
-  | (BenchmarkFile &
-      RepeatPlan & { readonly do: 'measure'; readonly suite: string; readonly benchmarks: readonly ListedBenchmark[] })
+  | (BenchmarkFile & RepeatPlan & { readonly do: 'measure'; readonly suite: string; readonly benchmark: ListedBenchmark })
   | SuiteJob;
 
 export interface FoundSuites {
@@ -47,9 +51,8 @@ export type FileNews =
   | { readonly is: 'discovered'; readonly found: FoundSuites }
   | { readonly is: 'progress'; readonly progress: MicroProgress }
   | { readonly is: 'measured-suite'; readonly results: Microbenchmark[] }
-  | { readonly is: 'untimed'; readonly id: string }
+  | { readonly is: 'left-out'; readonly benchmark: LeftOut }
   | { readonly is: 'listed'; readonly listing: Listing }
-  | { readonly is: 'begun'; readonly id: string }
   | { readonly is: 'measured'; readonly result: Microbenchmark }
   | { readonly is: 'failed'; readonly error: string }
   | { readonly is: 'ended' };
@@ -77,10 +80,9 @@ async function carryOut(job: FileJob): Promise<unknown> {
   };
   if (job.do === 'measure-suite') return await tell({ is: 'measured-suite', results: await measureSuite(job, options) });
   return await runFile(job, async (key, offer) => {
-    const { name, formerId } = job.benchmarks.find((each) => each.key === key) ?? {};
-    if (name === undefined) return;
+    if (key !== job.benchmark.key) return;
+    const { name, formerId } = job.benchmark;
     const id = `${job.suite}/${name}`;
-    await tell({ is: 'begun', id });
     const prepare = async () => {
       const { benchmark, stop } = await offer.start();
       return { benchmarks: [{ ...benchmark, name }], close: stop };
@@ -98,20 +100,20 @@ async function findSuites(project: string, patterns: readonly string[] | undefin
   return { suites, broken: errors.map(({ file, message }) => ({ file, reason: message })) };
 }
 
-async function measureSuite({ project, file, filter, again }: SuiteJob, options: MicroOptions): Promise<Microbenchmark[]> {
+async function measureSuite({ project, file, filter, ids, isFirst }: SuiteJob, options: MicroOptions): Promise<Microbenchmark[]> {
   // After Ctrl-C, the suite must still stop what it has started.
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
   const suite = known(await loadSuite(project, file), `${file} exported a suite when it was first loaded`);
   const prepare = async () => {
     const prepared = await suite.prepare();
-    if (again === undefined) return prepared;
-    const wanted = prepared.benchmarks.filter(({ name }) => again.includes(`${suite.name}/${name}`));
-    return { benchmarks: wanted.map((each) => (isTimed(each) ? withoutCount(each) : each)), close: () => prepared.close?.() };
+    if (ids === undefined) return prepared;
+    const wanted = prepared.benchmarks.filter(({ name }) => ids.includes(`${suite.name}/${name}`));
+    return { benchmarks: isFirst ? wanted : wanted.map(withoutCount), close: () => prepared.close?.() };
   };
   const onProgress = (progress: MicroProgress): void => void tell({ is: 'progress', progress });
-  const onUntimed = again === undefined ? (id: string): void => void tell({ is: 'untimed', id }) : undefined;
-  return runSuites([{ ...suite, prepare }], { ...options, filter, onProgress, onUntimed, signal: stop.signal });
+  const onLeftOut = ids === undefined ? (benchmark: LeftOut): void => void tell({ is: 'left-out', benchmark }) : undefined;
+  return runSuites([{ ...suite, prepare }], { ...options, filter, onProgress, onLeftOut, signal: stop.signal });
 }
 
 /** Inherits from the benchmark, because a copy would lose the methods of a class. */

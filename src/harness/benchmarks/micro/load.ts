@@ -5,16 +5,16 @@ import { basename, dirname, join, relative } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
-import { type FileKind, kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { type FileKind, kindOf, listRelativeImports, NAMED_BENCHMARK } from './file-kind.ts';
 import { canContain, nameSuite, type SuiteNames } from './filter.ts';
 import { makeFormerNames, makeIds } from './former-ids.ts';
-import { type ListedBenchmark, makeKeys, nameBenchmarks } from './names.ts';
+import { type ListedBenchmark, nameBenchmarks } from './names.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { hookModules } from './runners/module-hooks.ts';
 import { type Offer, offers } from './runners/offers.ts';
 import { runScript } from './runners/script.ts';
 import { findFormerTitles } from './runners/table-rows.ts';
-import { findRoot, findVitest } from './runners/vitest-project.ts';
+import { chooseVitest } from './runners/vitest-project.ts';
 import { loadSuite, type NamedSuite, SuiteError, suiteOf } from './suite-file.ts';
 
 /** Node's flags for a process that calls `runFile`. vitest's use of `import.meta.resolve` needs this flag. */
@@ -26,6 +26,8 @@ export interface BenchmarkFile {
   readonly file: string;
   /** Path of the user's checkout. Loading modules from there is refused, because they may not match the measured commit. */
   readonly forbidden?: string | undefined;
+  /** Key of the only benchmark that will be measured. The file's runner then calls no other one (see `Offers.only`). */
+  readonly only?: string | undefined;
 }
 
 /**
@@ -41,8 +43,7 @@ export async function runFile(
 ): Promise<NamedSuite | undefined> {
   const { project, file, forbidden } = place;
   const kind = kindOf(join(project, file));
-  const keyOf = makeKeys();
-  offers.visit = (offer) => visit(keyOf(offer), offer);
+  offers.begin(visit, place.only);
   let suite = kind.is === 'suite' ? await loadSuite(project, file, forbidden) : undefined;
   suite ??= await runForeign(place, kind).catch((error: unknown) => {
     if (error instanceof SuiteError) throw error;
@@ -52,7 +53,7 @@ export async function runFile(
   const prepared = await suite.prepare();
   try {
     for (const benchmark of prepared.benchmarks)
-      await offers.visit({
+      await offers.make({
         path: [benchmark.name],
         counts: benchmark.kind === 'count' ? 'only' : benchmark.count && 'too',
         ...(benchmark.kind === 'sized' && { isSized: true }),
@@ -71,8 +72,7 @@ async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: Fil
   if (kind.is === 'unsupported') return leaveOut(kind.reason);
   const path = join(project, file);
   const isJsx = file.endsWith('x');
-  const vitest = findVitest(dirname(path));
-  const root = findRoot(project, dirname(path));
+  const { vitest, ...root } = chooseVitest(project, dirname(path));
   const isOutdated = (vitest?.major ?? 0) >= 5 && /\bimport\s*\{[^}]*\bbench\b[^}]*\}\s*from\s*['"]vitest['"]/.test(kind.text);
   const withVitest = async () => {
     if (vitest === undefined || isOutdated) return false;
@@ -112,11 +112,7 @@ function readTextOrEmpty(path: string | undefined): string {
 
 /** Whether the file imports, by a relative path, a module that imports vitest. */
 function importsVitestByHelper(path: string, text: string): boolean {
-  return [...text.matchAll(/\b(?:from|import)\s*['"](\.[^'"]+?)(?:\.[cm]?[jt]sx?)?['"]/g)].some(([, name = '']) =>
-    ['.ts', '.js', '.mts', '.mjs', '.tsx', '/index.ts', '/index.js'].some((ending) =>
-      /\bfrom\s*['"]vitest['"]/.test(readTextOrEmpty(join(dirname(path), name + ending))),
-    ),
-  );
+  return listRelativeImports(path, text).some((each) => /\bfrom\s*['"]vitest['"]/.test(readTextOrEmpty(each)));
 }
 
 export interface Listing {
@@ -162,7 +158,7 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
   const isSilent = found.length + offers.notes.size === 0 && NAMED_BENCHMARK.test(basename(file));
   const notes = isSilent
     ? [
-        'it exports no suite, and runs no benchmark of vitest, tinybench or mitata. Add a benchmark to the file, or rename the file if it is not meant to have one',
+        'it exports no suite, and runs no benchmark of vitest, tinybench, mitata or Benchmark.js. Add a benchmark to the file, or rename the file if it is not meant to have one',
       ]
     : [...offers.notes];
   const former = findFormerNames(found);
@@ -195,17 +191,11 @@ export interface LoadedBenchmark {
 /**
  * Sets the benchmark up and calls it once. Resolves with undefined if the file lacks it. Call at most once per process.
  * @param key the benchmark's key from `listFile`
- * @param forbidden checkout whose modules are refused, because they belong to no commit
  */
-export async function loadBenchmark(
-  project: string,
-  file: string,
-  key: string,
-  forbidden?: string,
-): Promise<LoadedBenchmark | undefined> {
+export async function loadBenchmark(place: BenchmarkFile, key: string): Promise<LoadedBenchmark | undefined> {
   const reached = Promise.withResolvers<Offer | undefined>();
   const released = Promise.withResolvers<void>();
-  const ended = runFile({ project, file, forbidden }, async (each, offer) => {
+  const ended = runFile(place, async (each, offer) => {
     if (each !== key) return;
     reached.resolve(offer);
     await released.promise;

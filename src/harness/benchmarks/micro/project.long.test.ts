@@ -1,5 +1,6 @@
 // Files for tinybench and mitata, and for vitest in a project that lacks it.
 
+import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { outcomesOf, Project } from './testing/project.ts';
 
@@ -86,7 +87,7 @@ test('without vitest, benchmarks, tables, hooks and JSON work', async () => {
     'b.bench.js': "test('JSON', async ({ bench }) => { await bench('parse', () => JSON.parse('[1]')).run(); });",
   });
   expect(outcomesOf(await project.measure())).toEqual(['a/small-sum: ok', 'a/large-sum: ok', 'b/json-parse: ok']);
-  expect(project.read('log')).toBe('first last first [ small ] [ large ] last ');
+  expect(project.read('log')).toBe('first last first [ small ] last first [ large ] last ');
 });
 
 const GOOD = "import { Bench } from 'tinybench'; await new Bench().add('parse', () => JSON.parse('[1]')).run();";
@@ -95,7 +96,7 @@ test('what cannot be supported is refused by name, and what is not run is listed
   using project = new Project({
     'bench/helper.js': 'export const sizes = [1];',
     'bench/many.js': GOOD.replace('Bench()', "Bench({ concurrency: 'task' })"),
-    'bench/old.js': "import Benchmark from 'benchmark';",
+    'bench/old.js': "import benny from 'benny';",
     'benchmarks/far.js': GOOD,
     'empty.bench.js': '',
     'mock.bench.js': "import { bench, vi } from 'vitest'; vi.mock('./a.js'); bench('a', () => {});",
@@ -108,8 +109,8 @@ test('what cannot be supported is refused by name, and what is not run is listed
     'mock.bench.js: failed: mock.bench.js cannot be loaded: vi.mock needs vitest itself: install vitest in this project',
     expect.stringContaining('alias in web/vitest.config.js needs vitest itself'),
     "benchmarks/far.js: skipped: it is not in bench/, and not named *.bench.*: add --benchmarks 'benchmarks/far.js'",
-    'bench/old.js: skipped: it uses benchmark; only vitest, tinybench and mitata are supported. Port the file to one of them to measure it',
-    'empty.bench.js: skipped: it exports no suite, and runs no benchmark of vitest, tinybench or mitata. Add a benchmark to the file, or rename the file if it is not meant to have one',
+    'bench/old.js: skipped: it uses benny; only vitest, tinybench, mitata and Benchmark.js are supported. Port the file to one of them to measure it',
+    'empty.bench.js: skipped: it exports no suite, and runs no benchmark of vitest, tinybench, mitata or Benchmark.js. Add a benchmark to the file, or rename the file if it is not meant to have one',
     'page.bench.tsx: skipped: JSX needs vitest itself: install vitest in this project',
   ]);
 });
@@ -141,3 +142,76 @@ test('a suite that ends its process fails alone', async () => {
     'b/work: ok',
   ]);
 });
+
+/** Each benchmark logs its name, and the names of those that were called before it in its process. */
+const CALLERS = `${LOG}
+const called = new Set();
+const work = (name) => () => log([...called.add(name)].join('+'));`;
+
+test.each([
+  ['a suite', "export default { prepare: () => ({ benchmarks: ['a', 'b'].map((name) => ({ name, operation: work(name) })) }) };"],
+  ['tinybench', "import { Bench } from 'tinybench';\nfor (const name of 'ab') await new Bench().add(name, work(name)).run();"],
+  [
+    'vitest',
+    "import { test } from 'vitest';\nfor (const name of 'ab') test(name, ({ bench }) => bench('it', work(name)).run());",
+  ],
+])('in %s, no other benchmark is called in the process that measures one', async (_, source) => {
+  using project = new Project({ 'x.bench.js': `${CALLERS}\n${source}` });
+  project.link('vitest');
+  expect(await project.measure()).toMatchObject([{ status: 'ok' }, { status: 'ok' }]);
+  // A listing comes first, and may call both.
+  expect(project.read('log').replace(/^a a\+b /, '')).toBe('a b ');
+});
+
+test('a benchmark that fails without the call of an earlier one gets that call', async () => {
+  using project = new Project({
+    'bench/codec.js': `import { Bench } from 'tinybench';
+      let text;
+      await new Bench().add('encode', () => (text = JSON.stringify([1]))).run();
+      await new Bench().add('decode', () => JSON.parse(text)).run();`,
+  });
+  expect(outcomesOf(await project.measure())).toEqual(['codec/encode: ok', 'codec/decode: ok']);
+});
+
+test('a filter loads no file whose titles cannot match it', async () => {
+  using project = new Project({ 'bench/good.js': GOOD, 'bench/other.js': `${LOG}\nlog('loaded');\n${GOOD}` });
+  expect(outcomesOf(await project.measure('good'))).toEqual(['good/parse: ok']);
+  expect(project.read('log')).toBe('');
+});
+
+test('CommonJS files in a folder such as benchmarks/ run if the usual places have none', async () => {
+  using project = new Project({
+    'package.json': '{}',
+    'benchmarks/data.js': "throw new Error('no benchmark');",
+    'benchmarks/json.js': `const { Bench } = require('tinybench');
+      const bench = new Bench().add('parse', () => JSON.parse('[1]'));
+      bench.run().then(() => console.table(bench.table()));`,
+  });
+  expect(outcomesOf(await project.measure())).toEqual(['json/parse: ok']);
+});
+
+test(
+  'Benchmark.js runs with the data of each synchronous run, deferred calls and chained suites',
+  { timeout: 180_000 },
+  async () => {
+    using project = new Project({
+      'bench/sizes.cjs': `const Benchmark = require('benchmark');
+      for (var size of [1, 2])
+        new Benchmark.Suite('of ' + size).add('sum', () => require('node:fs').writeFileSync('size', String(size))).run();
+      size = 0;`,
+      'bench/chain.js': `import Benchmark from 'benchmark';
+      const later = (deferred) => setImmediate(() => deferred.resolve());
+      new Benchmark.Suite()
+        .add('waits', { defer: true, fn: later })
+        .on('complete', function () {
+          console.log(this.filter('fastest')[0].name);
+          new Benchmark('next', () => JSON.parse('[1]')).run({ async: true });
+        })
+        .run({ async: true });`,
+    });
+    execFileSync('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', 'benchmark@2'], { cwd: project.folder });
+    expect(outcomesOf(await project.measure('chain'))).toEqual(['chain/waits: ok', 'chain/next: ok']);
+    expect(outcomesOf(await project.measure('sizes/of-1'))).toEqual(['sizes/of-1-sum: ok']);
+    expect(project.read('size')).toBe('1');
+  },
+);

@@ -1,4 +1,4 @@
-// Measures all benchmarks of a project. Each repeat of each file has a child process of its own.
+// Measures all benchmarks of a project. Each repeat of each benchmark with a time has a child process of its own.
 
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -13,8 +13,10 @@ import { benchmarkFiles, type Skipped } from './discover.ts';
 import type { FileJob, FileNews, FoundSuites, RepeatPlan } from './file-program.ts';
 import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
-import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
+import { canContain, isExcludedBy, matchesFilter, nameSuite } from './filter.ts';
 import { kindOf } from './file-kind.ts';
+import { mayMatch } from './may-match.ts';
+import type { ListedBenchmark } from './names.ts';
 import { countRepeats, joinRepeats } from './repeats.ts';
 import { chooseTimeLimitMs, type MicroProgress } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
@@ -46,6 +48,10 @@ export interface ProjectOptions {
 
 interface Repeat {
   readonly plan: RepeatPlan;
+  /** The benchmarks to measure. Undefined means all that have a time and pass the filter. */
+  readonly ids: readonly string[] | undefined;
+  /** Whether the benchmarks are only counted or sized, and so share a process. */
+  readonly isUntimed: boolean;
   readonly onProgress: (progress: MicroProgress) => void;
   readonly onUntimed: (id: string) => void;
 }
@@ -76,23 +82,27 @@ export async function measureProject(project: string, options: ProjectOptions): 
     run: async (repeat) => (canContain(suite, filter) ? measureSuite(project, suite.file, options, repeat) : []),
   }));
   const loaded = new Set([...found.suites, ...found.broken].map(({ file }) => file));
-  for (const file of all.files.filter((each) => !loaded.has(each))) {
+  const list = async (file: string): Promise<void> => {
     let listing = undefined as Listing | undefined;
     const error = await runJob({ do: 'list', project, file, filter }, options, (news) => {
       if (news.is === 'listed') listing = news.listing;
     });
     if (error !== undefined) broken.push({ file, reason: error });
-    if (listing === undefined) continue;
+    if (listing === undefined) return;
     const listed = listing;
     skipped.push(...listed.notes.map((reason) => ({ file, reason })));
     if (!canContain({ name: listed.suite, formerName: listed.formerSuite }, filter)) passedOver.push(listed.suite);
-    if (listed.benchmarks.length === 0) continue;
+    if (listed.benchmarks.length === 0) return;
     if (steps.some(({ name }) => name === listed.suite))
       broken.push({
         file,
         reason: `${file} calls its suite '${listed.suite}', as another file does: rename one of the two suites`,
       });
     else steps.push({ name: listed.suite, run: (repeat) => measureFile(project, file, listed, options, repeat) });
+  };
+  for (const file of all.files.filter((each) => !loaded.has(each))) {
+    if (mayMatch(project, file, filter)) await list(file);
+    else passedOver.push(nameSuite(file).name);
   }
   steps.sort((a, b) => (a.name < b.name ? -1 : 1));
   const results = await repeatSuites(steps, options);
@@ -137,17 +147,19 @@ async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions
   const joinAll = ({ results }: SuiteProgress) => [...Map.groupBy(results, ({ id }) => id).values()].map(joinRepeats);
   const run = async (
     suite: SuiteProgress,
-    again: RepeatPlan['again'],
+    ids: Repeat['ids'],
     repeat: Pick<ProjectProgress, 'repeatIndex' | 'repeatCount'>,
   ): Promise<void> => {
-    if (options.signal.aborted || again?.length === 0) return;
+    if (options.signal.aborted || ids?.length === 0) return;
     const { step, results, untimed } = suite;
     const onProgress = ({ result: own, ...place }: MicroProgress): void => {
       const result = own && joinRepeats([...results.filter(({ id }) => id === own.id), own]);
       const position = { suiteIndex: suites.indexOf(suite), suiteCount: suites.length, ...repeat };
       options.onProgress?.({ ...place, ...position, ...(result && { result }) });
     };
-    results.push(...(await step.run({ plan: { ...common, again }, onProgress, onUntimed: (id) => untimed.push(id) })));
+    const plan = { ...common, isFirst: repeat.repeatIndex === 0 };
+    const onUntimed = (id: string): void => void untimed.push(id);
+    results.push(...(await step.run({ plan, ids, isUntimed: ids === untimed, onProgress, onUntimed })));
   };
   const needsRepeat = (each: Microbenchmark): boolean => {
     if (each.nanoseconds === undefined) return false;
@@ -171,15 +183,24 @@ async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions
 
 async function measureSuite(project: string, file: string, options: ProjectOptions, repeat: Repeat): Promise<Microbenchmark[]> {
   const { filter = '' } = options;
-  let results: Microbenchmark[] = [];
-  const error = await runJob({ do: 'measure-suite', project, file, filter, ...repeat.plan }, options, (news) => {
-    if (news.is === 'measured-suite') results = news.results;
-    if (news.is === 'untimed') repeat.onUntimed(news.id);
-    if (news.is !== 'progress') return;
-    if (news.progress.result !== undefined) results.push(news.progress.result);
-    repeat.onProgress(news.progress);
-  });
-  return error === undefined ? results : [...results, failed(file, error)];
+  const { plan, ids, isUntimed } = repeat;
+  // The first process of a suite tells which other benchmarks it has.
+  const batches = ids === undefined || isUntimed ? [ids] : ids.map((id) => [id]);
+  const all: Microbenchmark[] = [];
+  for (const [at, batch] of batches.entries()) {
+    let results: Microbenchmark[] = [];
+    const error = await runJob({ do: 'measure-suite', project, file, filter, ids: batch, ...plan }, options, (news) => {
+      if (news.is === 'measured-suite') results = news.results;
+      if (news.is === 'left-out' && news.benchmark.isTimed) batches.push([news.benchmark.id]);
+      if (news.is === 'left-out' && !news.benchmark.isTimed) repeat.onUntimed(news.benchmark.id);
+      if (news.is !== 'progress') return;
+      if (news.progress.result !== undefined) results.push(news.progress.result);
+      repeat.onProgress(isUntimed ? news.progress : { ...news.progress, benchmarkIndex: at, benchmarkCount: batches.length });
+    });
+    all.push(...results);
+    if (error !== undefined) all.push(failed(file, error));
+  }
+  return all;
 }
 
 async function measureFile(
@@ -187,36 +208,37 @@ async function measureFile(
   file: string,
   listing: Listing,
   options: ProjectOptions,
-  { plan, onProgress }: Repeat,
+  { plan, ids, onProgress }: Repeat,
 ): Promise<Microbenchmark[]> {
   const { suite } = listing;
   const { filter = '' } = options;
   const benchmarks = listing.benchmarks.filter(
-    ({ name, formerId }) =>
-      plan.again?.includes(`${suite}/${name}`) ?? matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
+    ({ name, formerId }) => ids?.includes(`${suite}/${name}`) ?? matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
   );
-  if (benchmarks.length === 0) return [];
+  const measure = async (benchmark: ListedBenchmark, only: string | undefined): Promise<Microbenchmark | undefined> => {
+    let result: Microbenchmark | undefined;
+    const error = await runJob({ do: 'measure', project, file, only, suite, benchmark, ...plan }, options, (news) => {
+      if (news.is === 'measured') result = news.result;
+    });
+    // An error after the benchmark is ignored: the listing has reported those of the whole file.
+    if (result !== undefined || options.signal.aborted) return result;
+    const missing = `${file} defined this benchmark at first, but not when it was loaded again: define the same benchmarks on every load`;
+    return failed(`${suite}/${benchmark.name}`, error ?? missing);
+  };
   const results: Microbenchmark[] = [];
-  const error = await runJob({ do: 'measure', project, file, suite, benchmarks, ...plan }, options, (news) => {
-    const place = { suiteIndex: 0, suiteCount: 1, benchmarkIndex: results.length, benchmarkCount: benchmarks.length };
-    if (news.is === 'begun') onProgress({ ...place, id: news.id });
-    if (news.is !== 'measured') return;
-    results.push(news.result);
-    onProgress({ ...place, id: news.result.id, result: news.result });
-  });
-  if (options.signal.aborted) return results;
-  const missing = benchmarks.map(({ name }) => `${suite}/${name}`).filter((id) => !results.some((result) => result.id === id));
-  if (error !== undefined && missing.length === 0) return [...results, failed(file, error)];
-  return [
-    ...results,
-    ...missing.map((id) =>
-      failed(
-        id,
-        error ??
-          `${file} defined this benchmark at first, but not when it was loaded again: define the same benchmarks on every load`,
-      ),
-    ),
-  ];
+  for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
+    if (options.signal.aborted) break;
+    const id = `${suite}/${benchmark.name}`;
+    const place = { id, suiteIndex: 0, suiteCount: 1, benchmarkIndex, benchmarkCount: benchmarks.length };
+    onProgress(place);
+    let result = await measure(benchmark, benchmark.key);
+    // The benchmark may need what a call of an earlier one leaves behind.
+    if (result?.status === 'failed' && benchmark !== listing.benchmarks[0]) result = await measure(benchmark, undefined);
+    if (result === undefined) break;
+    results.push(result);
+    onProgress({ ...place, result });
+  }
+  return results;
 }
 
 /** Runs the job in a child process. Resolves when the process has ended, with the reason if the job failed. */

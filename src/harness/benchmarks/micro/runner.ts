@@ -29,6 +29,12 @@ export interface MicroProgress {
   readonly result?: Microbenchmark;
 }
 
+export interface LeftOut {
+  readonly id: string;
+  /** False for a benchmark that is only counted or sized. */
+  readonly isTimed: boolean;
+}
+
 export interface MicroOptions {
   /** Milliseconds for warm-up and samples of each benchmark, above 0. Default: 500. */
   readonly timeBudgetMs?: number;
@@ -44,8 +50,8 @@ export interface MicroOptions {
   /** Returns a function that reports how this thread spent its time since the call. */
   readonly watchThread?: () => () => ThreadUse | undefined;
   readonly warmer?: BenchmarkWarmer | undefined;
-  /** Receives the ids of the benchmarks that are only counted or sized. They are then left out. Default: they are measured. */
-  readonly onUntimed?: ((id: string) => void) | undefined;
+  /** If present, only a suite's first benchmark with a time is measured, and this function receives all its other ones. */
+  readonly onLeftOut?: ((benchmark: LeftOut) => void) | undefined;
   readonly onProgress?: (progress: MicroProgress) => void;
   /** Ends the run. Finished benchmarks are returned. */
   readonly signal?: AbortSignal;
@@ -67,8 +73,9 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
     if (signal.aborted) break;
     await withPrepared(suite, results, async (prepared) => {
       const wanted = selected(suite, prepared, options.filter, results);
-      const benchmarks = options.onUntimed === undefined ? wanted : wanted.filter(isTimed);
-      for (const each of wanted) if (!isTimed(each)) options.onUntimed?.(idsOf(suite, each).id);
+      const benchmarks = options.onLeftOut === undefined ? wanted : wanted.filter(isTimed).slice(0, 1);
+      for (const each of wanted)
+        if (!benchmarks.includes(each)) options.onLeftOut?.({ id: idsOf(suite, each).id, isTimed: isTimed(each) });
       let after: Speed | undefined;
       for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
         const ids = idsOf(suite, benchmark);

@@ -92,7 +92,7 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
 
 async function answer(): Promise<CountAnswer> {
   primeLoops();
-  const loaded = await loadBenchmark(job.project, job.file, job.name, job.checkout);
+  const loaded = await loadBenchmark({ project: job.project, file: job.file, forbidden: job.checkout }, job.name);
   if (loaded === undefined)
     throw new Error(
       `${job.file} did not define the benchmark '${job.name}' when it was loaded again: define the same benchmarks on every load`,

@@ -1,14 +1,16 @@
-// Module hooks that replace imports of vitest, tinybench and mitata with wrappers (see offers.ts), and refuse modules from
+// Module hooks that replace imports of vitest, tinybench, mitata and Benchmark.js with wrappers (see offers.ts), and refuse modules from
 // outside the commit.
 
 import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { sourceUrl } from '../../../../runtime/package-files.ts';
+import { SCRIPT_RUNNERS } from '../file-kind.ts';
 import { offers } from './offers.ts';
 
 const TINYBENCH = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/tinybench.ts').href);
 const MITATA = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/mitata.ts').href);
+const BENCHMARK_JS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/benchmark-js.ts').href);
 const VITEST = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/vitest.ts').href);
 const TABLE_ROWS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/table-rows.ts').href);
 const WITHOUT_VITEST = sourceUrl('harness/benchmarks/micro/runners/without-vitest.ts').href;
@@ -23,6 +25,10 @@ import { tasksOfCurrentTest } from ${VITEST};
 export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
   mitata: `import { offeringMitata } from ${MITATA};
 export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
+  benchmark: `import { offeringBenchmarkJs } from ${BENCHMARK_JS};
+const Benchmark = offeringBenchmarkJs(real.default);
+export const { Suite } = Benchmark;
+export { Benchmark as default, Benchmark as 'module.exports' };`,
 };
 
 /** Code appended to the vitest module that formats the titles of table rows, to record the rows. vitest has no hook for this. */
@@ -59,7 +65,7 @@ export function hookModules(next: ProjectPlace): void {
         return wrapped('tinybench-of-vitest', nextResolve(specifier, context));
       if (!isWithin(parentURL, place?.root) || parentURL?.includes('/node_modules/') === true)
         return nextResolve(specifier, context);
-      const isRunner = specifier === 'vitest' || specifier === 'tinybench' || specifier === 'mitata';
+      const isRunner = specifier === 'vitest' || SCRIPT_RUNNERS.has(specifier);
       if (isRunner) offers.runners.add(specifier);
       if (specifier === 'vitest') return ours(WITHOUT_VITEST);
       let found: ResolveFnOutput;
@@ -69,7 +75,7 @@ export function hookModules(next: ProjectPlace): void {
         if (specifier !== 'tinybench') throw error;
         found = { url: import.meta.resolve('tinybench') };
       }
-      if (isRunner && offers.visit !== undefined) return wrapped(specifier === 'mitata' ? 'mitata' : 'tinybench', found);
+      if (isRunner && offers.visit !== undefined) return wrapped(specifier as keyof typeof WRAPPERS, found);
       if (!isRunner) refuseForbidden(specifier, found.url);
       // Add the import attribute for JSON, which code written for a bundler omits.
       const isJson = found.url.endsWith('.json') && context.conditions.includes('import');

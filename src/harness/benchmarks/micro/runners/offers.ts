@@ -2,6 +2,7 @@
 // a benchmark. The wrapped runner then hands the benchmark over as an `Offer` and waits, so the file's set-up is still in place.
 
 import type { Benchmark } from '../benchmark.ts';
+import { makeKeys } from '../names.ts';
 import type { SelfTimed } from '../ready-benchmark.ts';
 
 /** A task in vitest's sense: a file, a `describe` block, a benchmark or a test. */
@@ -36,7 +37,7 @@ export interface Started {
   readonly stop: () => Promise<void>;
 }
 
-export type Visit = (offer: Offer) => Promise<void>;
+export type Visit = (key: string, offer: Offer) => Promise<void>;
 
 /** Collects the benchmarks that one file hands over. A process runs only one such file, because runners keep global state. */
 class Offers {
@@ -45,17 +46,37 @@ class Offers {
   /** Benchmarks that were declared but not yet handed over for measuring. */
   readonly declared = new Set<Offer>();
   /** The runners that the file has imported. */
-  readonly runners = new Set<'vitest' | 'tinybench' | 'mitata'>();
+  readonly runners = new Set<string>();
   count = 0;
   visit: Visit | undefined;
   /** Settles when all offers so far have been visited. */
   queue: Promise<void> = Promise.resolve();
 
+  /**
+   * Key of the only benchmark that will be measured. The runner's own calls of the others are then left out, because a single call
+   * can change how V8 compiles the code that they share.
+   */
+  only: string | undefined;
+  /** Whether the benchmark of `only` has been offered. */
+  isReached = false;
+  #makeKey = makeKeys();
+
+  /** Begins a file. */
+  begin(visit: Visit, only: string | undefined): void {
+    this.visit = visit;
+    this.only = only;
+    this.count = 0;
+    this.queue = Promise.resolve();
+    this.#makeKey = makeKeys();
+  }
+
   /** Queues an offer. Offers are visited one at a time, even if the file starts several runs at once. */
   make(offer: Offer): Promise<void> {
     this.declared.delete(offer);
     this.count++;
-    this.queue = this.queue.then(() => this.visit?.(offer));
+    const key = this.#makeKey(offer);
+    this.isReached ||= key === this.only;
+    this.queue = this.queue.then(() => this.visit?.(key, offer));
     return this.queue;
   }
 }

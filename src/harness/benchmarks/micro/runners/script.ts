@@ -3,6 +3,7 @@
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { importUserModule } from '../../../../runtime/user-modules.ts';
+import { SCRIPT_RUNNERS } from '../file-kind.ts';
 import { takeMitataOffers } from './mitata.ts';
 import { offers } from './offers.ts';
 
@@ -24,7 +25,7 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
   process.on('uncaughtException', stop);
   const load = async () => {
     const module = await importUserModule(file);
-    if (offers.runners.has('tinybench') || offers.runners.has('mitata')) await untilEnded();
+    if ([...offers.runners].some((name) => SCRIPT_RUNNERS.has(name))) await untilEnded();
     return module;
   };
   try {

@@ -23,7 +23,7 @@ export interface BenchOptions {
 }
 
 export interface RealBench extends BenchOptions {
-  add(name: string, operation: () => unknown, hooks?: Hooks): unknown;
+  add(name: string, operation: () => unknown, hooks?: Hooks & { readonly async?: boolean }): unknown;
   remove(name: string): unknown;
   getTask(name: string): Task;
   run(): Promise<unknown>;
@@ -48,7 +48,13 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
     }
 
     override add(name: string, operation: () => unknown, hooks: Hooks = {}): unknown {
-      const added = super.add(name, operation, hooks);
+      let isStarted = false;
+      // A stand-in also absorbs the call with which tinybench's `add` tests for a promise.
+      const callIfStarted = function (this: unknown): unknown {
+        return isStarted ? operation.call(this) : undefined;
+      };
+      const isAlone = offers.only !== undefined;
+      const added = isAlone ? super.add(name, callIfStarted, { ...hooks, async: true }) : super.add(name, operation, hooks);
       const task = this.getTask(name);
       const tasks = tasksNow?.();
       const offer: Offer = {
@@ -57,7 +63,10 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
         position: addedTasks++,
         // Ignore the name of a `Bench` that vitest created, because it is only a position number.
         group: tasks === undefined ? this.name : undefined,
-        start: () => startTask(this, task, operation, hooks),
+        start: () => {
+          isStarted = true;
+          return startTask(this, task, operation, hooks);
+        },
       };
       this.#offers.set(name, offer);
       offers.declared.add(offer);

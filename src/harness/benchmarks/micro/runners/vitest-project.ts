@@ -52,6 +52,21 @@ export function findRoot(project: string, folder: string): VitestRoot {
   return isLast ? { root: folder, configuration, isNamed: false } : findRoot(project, dirname(folder));
 }
 
+/**
+ * Chooses the vitest and the root for the files of a folder. A configuration is written for the vitest beside it, so that one
+ * runs it. A package whose own vitest has the other interface for benchmarks runs by itself, without that configuration.
+ */
+export function chooseVitest(project: string, folder: string): VitestRoot & { readonly vitest: Vitest | undefined } {
+  const root = findRoot(project, folder);
+  const own = findVitest(folder);
+  const ofRoot = findVitest(root.root);
+  if (own === undefined || ofRoot === undefined) return { ...root, vitest: own };
+  if (own.major >= 5 === ofRoot.major >= 5) return { ...root, vitest: root.configuration === undefined ? own : ofRoot };
+  let owner = folder;
+  while (!existsSync(join(owner, 'node_modules', 'vitest'))) owner = dirname(owner);
+  return { root: owner, configuration: undefined, isNamed: false, vitest: own };
+}
+
 /** URL of an entry such as './node' in the exports of vitest. */
 export function entryOf({ folder }: Vitest, name: string): string {
   let target = manifestIn(folder).exports?.[name];

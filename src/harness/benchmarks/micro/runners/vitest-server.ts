@@ -161,6 +161,7 @@ async function start(): Promise<Instance> {
   const options = {
     root,
     ...(isNamed && { config: configuration }),
+    ...(configuration === undefined && root !== wanted.project && { config: false }),
     watch: false,
     run: true,
     // Disable the caches: they are in node_modules, which a measurement must leave as it is.

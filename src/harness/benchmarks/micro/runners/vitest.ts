@@ -26,7 +26,7 @@ export async function runWithVitest(wanted: Wanted, file: string): Promise<void>
   Object.assign(globalThis, { [Symbol.for(RUNNER)]: () => makeRunner(wanted.vitest) });
   Reflect.set(globalThis, Symbol.for(REPORT_EXPORTS), reportExports);
   const { visit } = offers;
-  offers.visit = async (offer) => visit?.(withBoundExports(offer));
+  offers.visit = async (key, offer) => visit?.(key, withBoundExports(offer));
   const inbox = new EventEmitter();
   let loaded = Promise.resolve();
   const answer = await askVitest(wanted, { do: 'run', file }, (message, socket) => {

@@ -49,9 +49,9 @@ const never = new AbortController().signal;
 let loaded: LoadedBenchmark | undefined;
 let helperTimeMs = () => 0;
 
-async function prepare(file: string, name: string): Promise<BenchmarkReply> {
+async function prepare({ file, name, callsOthers }: Extract<BenchmarkCommand, { do: 'prepare' }>): Promise<BenchmarkReply> {
   primeLoops();
-  loaded = await loadBenchmark(folder, file, name, checkout);
+  loaded = await loadBenchmark({ project: folder, file, forbidden: checkout, only: callsOthers ? undefined : name }, name);
   return { is: loaded === undefined ? 'missing' : 'prepared' };
 }
 
@@ -243,7 +243,7 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
       return { is: 'exercised', ...(await exercise(place, command, ownTime)) };
     }
     case 'prepare':
-      return prepare(command.file, command.name);
+      return prepare(command);
     case 'calibrate':
       return { is: 'calibrated', ...(await sizeOfSample()) };
     case 'warm':

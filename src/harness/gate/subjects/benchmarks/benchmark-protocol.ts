@@ -21,7 +21,7 @@ export type BenchmarkCommand =
       readonly isBrief: boolean;
     }
   /** Loads a benchmark. The reply is `missing` if the suite does not have it. */
-  | { readonly do: 'prepare'; readonly file: string; readonly name: string }
+  | { readonly do: 'prepare'; readonly file: string; readonly name: string; readonly callsOthers?: boolean | undefined }
   /** Finds the number of calls in a sample. */
   | { readonly do: 'calibrate' }
   /** Runs batches until their times are steady. Measures memory after `memoryAfter` calls. */

@@ -5,6 +5,7 @@ import { join, sep } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
+import { kindOf } from '../../../benchmarks/micro/file-kind.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
@@ -216,7 +217,22 @@ const ALIKE = 1.5;
  *   which must not count as an improvement
  */
 export async function prepareBenchmark(
-  { id, files, names }: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
+  benchmark: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
+  projects: Projects,
+  injection: Injection | undefined,
+  surroundings: Surroundings,
+): Promise<PreparedBenchmark> {
+  try {
+    return await preparePair({ ...benchmark, callsOthers: false }, projects, injection, surroundings);
+  } catch (error) {
+    const isSuite = kindOf(join(projects.head, benchmark.files.head)).is === 'suite';
+    if (isSuite || !(error instanceof BenchmarkProcessError)) throw error;
+    return preparePair({ ...benchmark, callsOthers: true }, projects, injection, surroundings);
+  }
+}
+
+async function preparePair(
+  { id, files, names, callsOthers }: Pick<CommonBenchmark, 'id' | 'files' | 'names'> & { readonly callsOthers: boolean },
   projects: Projects,
   injection: Injection | undefined,
   surroundings: Surroundings,
@@ -233,7 +249,7 @@ export async function prepareBenchmark(
       core: on,
     });
     cleanup.defer(() => process.close());
-    await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name }, 'prepared');
+    await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name, callsOthers }, 'prepared');
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };
   };
   const finish = async (side: Side, process: BenchmarkProcess, { calls, sampleMs }: Size) => {
@@ -254,7 +270,7 @@ export async function prepareBenchmark(
   requireWork(base.work, head.work);
   const imports = await first.process.ask({ do: 'time-imports', calls: base.side.calls }, 'timed-imports');
   return {
-    pair: { projects, name, base: base.side, head: head.side },
+    pair: { projects, name, callsOthers, base: base.side, head: head.side },
     isAsync: base.work.isAsync || head.work.isAsync,
     importShare: Math.min(1, imports.nanoseconds / base.work.nanoseconds),
   };

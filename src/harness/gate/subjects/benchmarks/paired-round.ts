@@ -53,6 +53,8 @@ export interface BenchmarkSide {
 export interface BenchmarkPair extends Readonly<Record<Side, BenchmarkSide>> {
   readonly projects: Projects;
   readonly name: string;
+  /** Whether the file's runner calls its other benchmarks once, because this one needs what they leave behind. */
+  readonly callsOthers?: boolean;
 }
 
 /** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
@@ -83,7 +85,7 @@ export async function playPairedRound(
   samplingMs?: number,
 ): Promise<PairedRound> {
   const { random, signal, clock, core, spareCore } = surroundings;
-  const { projects, name } = pair;
+  const { projects, name, callsOthers } = pair;
   const processes = new Map<Side, BenchmarkProcess>();
   const held = new Map<Side, Omit<MemoryUse, 'allocatedBytes'>>();
   const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (pair[side].calls * RETAINING_MS) / pair[side].sampleMs)));
@@ -96,7 +98,7 @@ export async function playPairedRound(
     const process = new BenchmarkProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
     cleanup.defer(() => process.close());
     processes.set(side, process);
-    await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name }, 'prepared');
+    await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name, callsOthers }, 'prepared');
     const before = await process.ask({ do: 'measure-memory' }, 'memory');
     const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
     held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });

@@ -41,7 +41,7 @@ export async function profileBenchmark(
     });
     cleanup.defer(() => process.close());
     const { file, name = pair.name, calls } = pair[side];
-    await process.ask({ do: 'prepare', file, name }, 'prepared');
+    await process.ask({ do: 'prepare', file, name, callsOthers: pair.callsOthers }, 'prepared');
     await process.ask({ do: 'warm', calls }, 'warm');
     return await process.ask({ do: 'profile', calls }, 'profiled');
   };
