@@ -1,6 +1,6 @@
 // Gives the temporary checkout (tree) of a commit installed packages that share no file with any other folder.
 
-import { existsSync, lstatSync, readdirSync, realpathSync, renameSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, renameSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { copyFolder, copyWithTimes } from '../../../runtime/copy-folder.ts';
 import { isWithin } from '../../../runtime/real-path.ts';
@@ -26,6 +26,19 @@ export async function copyPackages(from: string, to: string, places: readonly st
     };
     await copyFolder(real, join(to, modules), { skips: (source) => CACHE.test(basename(source)), relink, signal });
   }
+}
+
+/** Whether node_modules exists, and none of its packages is a link to another place, as those of a workspace are. */
+export function isSelfContained(modules: string): boolean {
+  if (!existsSync(modules)) return false;
+  const real = realpathSync(modules);
+  const staysInside = (folder: string): boolean =>
+    readdirSync(folder, { withFileTypes: true }).every((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isSymbolicLink()) return isWithin(real, resolve(folder, readlinkSync(path)));
+      return !entry.isDirectory() || !entry.name.startsWith('@') || staysInside(path);
+    });
+  return staysInside(real);
 }
 
 /** Replaces hard links with copies. pnpm, bun and uv link packages to a store, which the user's own packages share. */

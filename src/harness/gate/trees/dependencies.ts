@@ -1,13 +1,13 @@
 // Provides node_modules for the temporary checkout (tree) of a commit. Copies the user's installed packages if they are certain
 // to be the packages that the commit needs. Otherwise the project's package manager installs the packages, and the gate keeps them for the next time.
 
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, matchesGlob, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isWithin } from '../../../runtime/real-path.ts';
 import { findProgram } from '../../systems/members/find-program.ts';
-import { breakHardLinks, copyPackages } from './copy-packages.ts';
+import { breakHardLinks, copyPackages, isSelfContained } from './copy-packages.ts';
 import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
 import { type Manifest, manifestOf, manifestsBelow, parsed, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
@@ -126,28 +126,67 @@ async function providePackages(place: string, manifests: readonly string[], opti
   if (!declared.some(({ manifest }) => DECISIVE.some((field) => field in manifest))) return;
   const { manager, isLocked } = await managerOf(folder);
   await unlinkPackages(folder, manifests);
-  const copy = (): Promise<void> => {
-    onStep(`copying the dependencies of ${folder} from your checkout`);
-    return copyPackages(installed, folder, manifests, signal);
+  const copy = (from: string): Promise<void> => {
+    onStep(`copying the dependencies of ${folder} from ${from === installed ? 'your checkout' : 'an earlier install'}`);
+    return copyPackages(from, folder, manifests, signal);
   };
-  if (manager === NPM && isLocked) {
-    const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
-    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy();
-  }
-  const inputs = isLocked ? await reusableInputs(folder, declared) : undefined;
-  const kept = inputs === undefined ? undefined : await keptInstallPath(checkout, [manager.name, place, inputs], signal);
-  if (kept !== undefined && (await useKeptInstall(kept))) {
-    onStep(`copying the dependencies of ${folder} from an earlier install`);
-    return copyPackages(kept, folder, manifests, signal);
-  }
+  const { source, kept } = await findInstall(place, declared, options);
+  if (source !== undefined) return copy(source);
   // Without a lock file, copy the checkout's packages first, so that npm keeps their versions where they fit package.json.
-  if (manager === NPM && !isLocked) await copy();
+  if (manager === NPM && !isLocked) await copy(installed);
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
   await install(manager, folder, installed, signal);
   if (existsSync(join(folder, '.pnp.cjs')))
     throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
   await linkOutside(declared, options, place);
   if (kept !== undefined) await keepInstall(kept, (to) => copyPackages(folder, to, manifests, signal));
+}
+
+interface FoundInstall {
+  /** A folder that already has the packages which an install would give. */
+  readonly source?: string | undefined;
+  /** The folder in which such an install is kept, if it can be used again. */
+  readonly kept?: string | undefined;
+}
+
+async function findInstall(place: string, declared: readonly Declared[], options: DependencyOptions): Promise<FoundInstall> {
+  const { tree, checkout, signal } = options;
+  const folder = join(tree, place);
+  const installed = join(checkout, place);
+  const manifests = declared.map((each) => each.place);
+  const { manager, isLocked } = await managerOf(folder);
+  if (!isLocked) return {};
+  if (manager === NPM) {
+    const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
+    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return { source: installed };
+  }
+  const inputs = await reusableInputs(folder, declared);
+  if (inputs === undefined) return {};
+  const kept = await keptInstallPath(checkout, [manager.name, place, inputs], signal);
+  return { kept, source: (await useKeptInstall(kept)) ? kept : undefined };
+}
+
+/**
+ * Links one existing node_modules into all trees, which takes no time whatever its size. The caller must keep their programs from
+ * writing to it. Does nothing, and resolves with false, unless all trees need that install and it has nothing of the project.
+ */
+export async function shareDependencies(trees: readonly DependencyOptions[]): Promise<boolean> {
+  const links: { readonly target: string; readonly path: string }[] = [];
+  for (const options of trees) {
+    const { tree, checkout, project, signal } = options;
+    const root = await packageRoot(tree, project);
+    if (root === undefined || lstatSync(join(tree, root, 'node_modules'), { throwIfNoEntry: false })) return false;
+    const places = await manifestsBelow(join(tree, root), signal);
+    const { source } = await findInstall(root, await declarationsOf(join(tree, root), places), options);
+    if (source === undefined || !isSelfContained(join(source, 'node_modules'))) return false;
+    const hasOwnPackages = (place: string): boolean =>
+      [source, join(checkout, root)].some((folder) => existsSync(join(folder, place, 'node_modules')));
+    if (places.some((place) => place !== '' && hasOwnPackages(place))) return false;
+    links.push({ target: join(source, 'node_modules'), path: join(tree, root, 'node_modules') });
+  }
+  if (new Set(links.map(({ target }) => target)).size > 1) return false;
+  for (const { target, path } of links) await symlink(target, path);
+  return true;
 }
 
 /** Matches settings with which an install takes content from files that no lock file describes. */

@@ -22,6 +22,9 @@ import { runProgram } from '../../../runtime/program.ts';
 import { confineToTree } from '../../../runtime/tree-programs.ts';
 import { findMountProblem } from '../../systems/sandbox/machine-support.ts';
 import { makeUserFolder } from '../../systems/sandbox/testing/user-folder.ts';
+import { Random } from '../../../runtime/random.ts';
+import { needing } from '../../../runtime/testing/loud-skips.ts';
+import { listBenchmarks } from '../subjects/benchmarks/benchmarks.ts';
 import { keepInstall, useKeptInstall } from './kept-installs.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
 import { runInSandbox } from './run-in-sandbox.ts';
@@ -129,6 +132,33 @@ test('what is installed is copied when it is what the lock file says, and links 
   }
   expect(steps.filter((step) => step.startsWith('installing'))).toEqual([]);
 });
+
+test.runIf(needing('mount namespaces', findMountProblem() === undefined, 'sharing node_modules'))(
+  'benchmarks share an install without packages of the project, and cannot change it; a build gets a copy',
+  async () => {
+    const packages = { '': { dependencies: { dep: '1.0.0' } }, 'node_modules/dep': { version: '1.0.0' } };
+    put('.gitignore', 'node_modules\n');
+    put('package.json', { dependencies: { dep: '1.0.0' } });
+    for (const file of ['package-lock.json', 'node_modules/.package-lock.json']) put(file, { lockfileVersion: 3, packages });
+    put('node_modules/dep/package.json', { name: 'dep', version: '1.0.0' });
+    put('node_modules/dep/index.js', "require('node:fs').writeFileSync(`${__dirname}/written`, '');");
+    put('bench/dep.mjs', "import 'dep'; export default { prepare: () => ({ benchmarks: [{ name: 'a', operation() {} }] }) };");
+    commit();
+    const modules = join(repository.folder, 'node_modules');
+    {
+      await using cleanup = new AsyncDisposableStack();
+      const { base, head, checkout } = await prepare('HEAD', undefined, cleanup);
+      expect([base, head].map((tree) => realpathSync(join(tree.folder, 'node_modules')))).toEqual([modules, modules]);
+      const around = { clock: systemClock, signal: new AbortController().signal, random: new Random(1), core: undefined };
+      const listed = await listBenchmarks({ base: base.project, head: head.project, checkout }, { filter: 'dep/' }, around);
+      expect([listed.both.map(({ id }) => id), listed.broken]).toEqual([['dep/a'], []]);
+    }
+    expect(readdirSync(join(modules, 'dep')).sort()).toEqual(['index.js', 'package.json']);
+    await using cleanup = new AsyncDisposableStack();
+    const { head } = await prepare('HEAD', undefined, cleanup, { prepare: 'true' });
+    expect(lstatSync(join(head.folder, 'node_modules')).isDirectory()).toBe(true);
+  },
+);
 
 test('a new version of the project itself starts no install', async () => {
   installed('1.0.0');

@@ -10,13 +10,15 @@ import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.t
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
 import { makeScratchFolder, removeScratchFolder } from '../../systems/sandbox/files/scratch-folder.ts';
+import { predictGaps } from '../../systems/sandbox/machine-support.ts';
 import type { Obstacle } from '../../systems/sandbox/obstacles.ts';
+import { TREE_POLICY } from '../../systems/sandbox/policy.ts';
 import { TreeSandbox } from '../../systems/sandbox/tree-sandbox.ts';
 import { WITHOUT_BASE_ADVICE } from './base-entry.ts';
 import { checkOut } from './check-out.ts';
 import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
-import { provideDependencies } from './dependencies.ts';
+import { type DependencyOptions, provideDependencies, shareDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured, measuresOnlyScenarios } from './measured-programs.ts';
 import { needsNodePackages } from './needs-packages.ts';
 import { expandCommand } from './packages/expand-command.ts';
@@ -97,9 +99,12 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const isBaseExcused = canLackBase && (await options.excusesBase?.(trees)) === true;
   const { baseFailure: pythonFailure, ...isolation } = await isolate(trees, options, isBaseExcused);
   if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];
-  const installs = await needsNodePackages(options, trees);
+  const packagesOf = ({ folder: tree }: Tree): DependencyOptions => ({ tree, checkout: root, project, signal, onStep });
+  const installs =
+    (await needsNodePackages(options, trees)) &&
+    !(onlyReadsPackages(options) && (await shareDependencies([trees.base, trees.head].map(packagesOf))));
   const installAndBuild = async (side: 'base' | 'head'): Promise<undefined> => {
-    if (installs) await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
+    if (installs) await provideDependencies(packagesOf(trees[side]));
     if (options.prepare !== undefined) {
       await build(options.prepare, side, trees[side], { ...options, checkout: root });
       await breakHardLinks(trees[side].folder, signal);
@@ -120,6 +125,12 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   // The process of a benchmark starts without a wait, so its sandbox must be open.
   if (options.patterns?.length !== 0) for (const sandbox of [sandboxes.head, sandboxes.base]) await sandbox.share([]);
   return { ...trees, isolation, baseFailure };
+}
+
+/** Whether only benchmarks will run, in a sandbox that keeps their writes private. Builds and containers need real folders. */
+function onlyReadsPackages({ prepare, commands = [], scenarios = [] }: TreeOptions): boolean {
+  if (prepare !== undefined || commands.length + scenarios.length > 0) return false;
+  return predictGaps({ policy: TREE_POLICY, sharesNetwork: true }).files === undefined;
 }
 
 async function isolate(

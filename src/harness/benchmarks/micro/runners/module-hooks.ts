@@ -6,6 +6,7 @@ import { sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { sourceUrl } from '../../../../runtime/package-files.ts';
 import { SCRIPT_RUNNERS } from '../file-kind.ts';
+import { isOfCheckout } from './foreign-modules.ts';
 import { offers } from './offers.ts';
 
 const TINYBENCH = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/tinybench.ts').href);
@@ -106,7 +107,7 @@ function isWithin(url: string | undefined, folder: string | undefined): boolean 
 }
 
 function refuseForbidden(specifier: string, url: string): void {
-  if (!isWithin(url, place?.forbidden) || isWithin(url, place?.root)) return;
+  if (place === undefined || !url.startsWith('file:') || !isOfCheckout(fileURLToPath(url), place.root, place.forbidden)) return;
   throw new Error(
     `'${specifier}' is ${fileURLToPath(url)}, which belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
   );

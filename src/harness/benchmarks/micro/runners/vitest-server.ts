@@ -9,7 +9,7 @@ import { EventEmitter } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { createServer, type Socket } from 'node:net';
-import { join, sep } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
@@ -17,6 +17,7 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import { peek } from '../../../../runtime/peek.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
+import { isOfCheckout } from './foreign-modules.ts';
 import { exportsPlugin } from './vitest-exports-plugin.ts';
 import { entryOf } from './vitest-project.ts';
 import { type Failure, type FromServer, receive, RUNNER, send, type ToServer, type Wanted } from './vitest-protocol.ts';
@@ -201,7 +202,7 @@ async function start(): Promise<Instance> {
 
 function refuseForbidden(id: string): void {
   const { project, forbidden } = wanted;
-  if (forbidden !== undefined && id.startsWith(forbidden + sep) && !id.startsWith(project + sep))
+  if (isAbsolute(id) && isOfCheckout(id, project, forbidden))
     throw new Error(
       `${id} belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
     );
