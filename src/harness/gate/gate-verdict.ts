@@ -65,6 +65,14 @@ export function hasFailed(judged: readonly GateSubject[], rules: GateRules): boo
   return findBlocking(judged, rules).some(({ answer }) => answer === 'failed');
 }
 
+/** Whether a row fails the gate because it got worse, and not because it could not be measured. */
+export function hasRegression(judged: readonly GateSubject[], rules: GateRules): boolean {
+  return hasFailed(
+    judged.filter(({ verdict }) => verdict === 'slower'),
+    rules,
+  );
+}
+
 function findBlocking(judged: readonly GateSubject[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
   const { subjects } = ignoreSmallChanges({ subjects: judged.map((each) => accept(each, acceptances)), counts: [] }, minChange);
   const answers = subjects.map((each) => answerSubject(each, strict));

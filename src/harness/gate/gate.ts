@@ -13,7 +13,7 @@ import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
-import { concludeGate, findOpenFigures, type GateRules, hasFailed } from './gate-verdict.ts';
+import { concludeGate, findOpenFigures, type GateRules, hasFailed, hasRegression } from './gate-verdict.ts';
 import { accept, readAccepted } from './lists/accepted.ts';
 import { selectEntries } from './lists/entries-in-force.ts';
 import type { GateLists } from './lists/listed-ids.ts';
@@ -21,14 +21,22 @@ import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
 import { pinnableCores } from './subjects/cores.ts';
 import { subjectsOf } from '../compare/rounds/judge-series.ts';
-import { isPrimary, playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
+import { playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
+import { isPrimary } from '../compare/rounds/round-needs.ts';
 import { BenchmarkProcessError } from './subjects/benchmarks/benchmark-process.ts';
 import { listBenchmarkSubjects } from './subjects/benchmarks/benchmark-subjects.ts';
 import { noBenchmarkText, requireBenchmarkFiles } from './subjects/benchmarks/missing-benchmarks.ts';
 import { readRenamings } from './subjects/benchmarks/pairing.ts';
 import { listCommandSubjects } from './subjects/commands/command-subjects.ts';
 import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts';
-import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
+import {
+  type GateContext,
+  measuresAll,
+  MIN_BUDGET_MS,
+  type SubjectGroup,
+  type SubjectKind,
+  type SubjectListing,
+} from './subjects/subject-group.ts';
 import { mayLackBase } from './trees/base-entry.ts';
 import { findCommits } from './trees/commits.ts';
 import { withCopyIfNeeded } from '../systems/sandbox/copy-needs.ts';
@@ -37,13 +45,11 @@ import { askAbout } from '../verdict/gate-questions.ts';
 
 const SUBJECT_KINDS: readonly SubjectKind[] = [listBenchmarkSubjects, listCommandSubjects, listScenarioSubjects];
 
-const MIN_BUDGET_MS = 600_000;
-
 /** Returns a time budget in ms that suffices for all rounds. In one run, 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(costs: readonly SubjectGroup['cost'][]): number {
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
   const assumedMs = (rounds * sum(costs, ({ roundMs = 0 }) => roundMs)) / (1 - RERUN_SHARE);
-  return Math.max(MIN_BUDGET_MS, assumedMs) + sum(costs, ({ totalMs = 0 }) => totalMs);
+  return Math.max(MIN_BUDGET_MS, assumedMs) + sum(costs, ({ totalMs = 0, spentMs = 0 }) => totalMs + spentMs);
 }
 
 export interface GateOutcome {
@@ -164,12 +170,13 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   const groups: SubjectGroup[] = [];
   for (const listing of listings) groups.push(await listing.prepare());
   const budgetMs = options.budgetMs ?? budgetFor(groups.map(({ cost }) => cost));
-  const setUpSeconds = (clock.now() - startMs) / 1_000;
+  const spentMs = sum(groups, ({ cost }) => cost.spentMs ?? 0);
+  const setUpSeconds = (clock.now() - startMs - spentMs) / 1_000;
   const rules = { acceptances, gaps, minChange: options.minChange, strict: options.strict };
   const planned = groups
     .flatMap(({ experiments }) => experiments)
     .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
-  const measured = await measure(groups, rules, budgetMs, context);
+  const measured = await measure(groups, rules, budgetMs - spentMs, context);
   const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
   const result: Omit<Gate, 'exit'> = {
     ...describeHeading(prepared, environment),
@@ -231,6 +238,7 @@ async function measure(
     ...context,
     budgetMs: endMs - clock.now(),
     findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules),
+    isDecided: (soFar) => !measuresAll(context) && hasRegression(subjectsOf(soFar, 'the budget'), rules),
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   if (!signal.aborted && !hasFailed([...counted, ...judged], rules))

@@ -215,3 +215,8 @@ test(
     expect(project.read('size')).toBe('1');
   },
 );
+
+test("a file that calls tinybench's runSync is measured", async () => {
+  using project = new Project({ 'bench/sync.js': GOOD.replace('await ', '').replace('run()', 'runSync()') });
+  expect(outcomesOf(await project.measure())).toEqual(['sync/parse: ok']);
+});

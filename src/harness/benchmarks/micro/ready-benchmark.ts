@@ -1,5 +1,6 @@
 // Prepares a benchmark for measuring: validates it, runs its set-up and detects whether it is asynchronous.
 
+import { systemClock } from '../../../runtime/clock.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
 import { isThenable } from './runners/offers.ts';
@@ -20,6 +21,7 @@ export interface ReadyBenchmark extends SelfTimed {
   readonly count: (() => Counts | Promise<Counts>) | undefined;
   /** Whether the benchmark runs a command, so that child processes do the measured work. */
   readonly isProcess: boolean;
+  readonly firstCallMs: number;
 }
 
 const OUTPUT_TAIL_LENGTH = 2_000;
@@ -40,8 +42,9 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     throw new TypeError(`a benchmark of the kind '${benchmark.kind}' has no operation to time`);
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
+    const startMs = systemClock.now();
     await refuseRunner(benchmark);
-    return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
+    return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true, firstCallMs: systemClock.now() - startMs };
   }
   const { operation, operationsPerCall = 1, setUp } = benchmark;
   if ('sizes' in benchmark && typeof operation !== 'function')
@@ -52,9 +55,10 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
   await setUp?.();
   const { timeCalls } = benchmark;
   if (timeCalls !== undefined) {
-    await timeCalls(1);
-    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, timeCalls };
+    const firstCallMs = await timeCalls(1);
+    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, firstCallMs, timeCalls };
   }
+  const startMs = systemClock.now();
   const result = operation();
   const isPromise = isThenable(result);
   if (benchmark.kind === 'sync' && isPromise) {
@@ -65,7 +69,8 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     );
   }
   await result;
-  return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };
+  const kind = benchmark.kind ?? (isPromise ? 'async' : 'sync');
+  return { kind, operation, operationsPerCall, count, isProcess: false, firstCallMs: systemClock.now() - startMs };
 }
 
 /** Runs the command once. @throws Error if it fails, or is itself a benchmark runner */

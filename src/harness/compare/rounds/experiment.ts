@@ -16,6 +16,8 @@ export interface Experiment {
   readonly needsOneCore?: boolean;
   /** Whether the gate will fail because of this experiment. Its other metrics then get only a few rounds. */
   readonly isClearlyWorse?: boolean;
+  /** HEAD's time divided by BASE's in a rough trial. The experiment with the highest one gets its first round first. */
+  readonly trialRatio?: number | undefined;
   /** Fields that the result has for each of the metrics. */
   readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
   /** Receives the metrics whose slowdown the next rerun is to confirm. */

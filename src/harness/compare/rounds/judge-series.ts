@@ -2,6 +2,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import {
   boundDifference,
@@ -16,11 +17,15 @@ import {
 } from './gate-rule.ts';
 import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../result/documents/gate.ts';
 import { isClearSlowdown, isMemory, type Metric, type Pair } from './experiment.ts';
-import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
+import { type Series } from './play-rounds.ts';
+import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, worseningsOf } from './round-needs.ts';
 import { listSmallRise } from './small-rise.ts';
 
 /** Pairs of one or two samples scatter so widely that fewer of them can miss a large slowdown. */
 const MIN_SPARSE_PAIRS = 7;
+
+/** A smaller ratio of a trial run may be noise. */
+const MIN_TOLD_RATIO = 2;
 
 const TIMES: ReadonlySet<Metric['measure']> = new Set(['time', 'mean', 'tail', 'cpu']);
 
@@ -44,7 +49,8 @@ function judgeSeries(series: Series, first: Judgement, by: CutShort): GateSubjec
   const { id, measure, unit, better, question } = metric;
   const [worsenings, again] = [worseningsOf(better, series.first), worseningsOf(better, series.rerun)];
   const rerun = again.length === 0 ? undefined : judgeAlone(metric, again);
-  const isOvertaken = by === 'the budget' && experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
+  const isBesideWorse = experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
+  const isOvertaken = by === 'the budget' && (isBesideWorse || series.isStopped === true);
   const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, isOvertaken ? 'another regression' : by));
   const doubts = decided.verdict === 'undecided' ? describeDoubts(series, first, isOvertaken) : {};
   const typical =
@@ -87,13 +93,21 @@ function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean):
   const hasEnough = fewSamples === undefined || worsenings.length >= MIN_SPARSE_PAIRS;
   if (hasEnough && isHarmless(worsenings, leastChange)) return { ...fields, harmless: true };
   if (isSuspected(worsenings, leastChange)) return { ...fields, suspected: true };
+  const { trialRatio = 1 } = experiment;
+  if (worsenings.length === 0 && trialRatio >= MIN_TOLD_RATIO && !isOvertaken)
+    return {
+      ...fields,
+      reason: `no round ended in time, but a trial call took ${formatCount(Math.round(trialRatio))} times as long in HEAD`,
+    };
   return notRequired === undefined
     ? fields
     : { ...fields, notRequired: true, reason: `outside the scope, because ${notRequired}` };
 }
 
-function adviseOn({ disturbed, metric }: Series): string {
+function adviseOn({ experiment, disturbed, metric, first }: Series): string {
   if (disturbed !== undefined) return 'Remove that cause, and run the gate again.';
+  if (experiment.kind !== 'scenario' && first.length < FIRST_LOOK)
+    return 'There were too few rounds: raise --budget, or measure fewer benchmarks with --filter.';
   return metric.fewSamples === undefined
     ? 'The times vary too much: raise --budget, or use a quieter machine.'
     : 'There are too few samples: let the load send more of these requests, or raise --budget.';

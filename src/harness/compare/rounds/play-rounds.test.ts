@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import {
@@ -12,9 +12,10 @@ import {
   ViolationError,
 } from './experiment.ts';
 import { subjectsOf } from './judge-series.ts';
-import { judgeMetrics, playRounds, type PlayOptions } from './play-rounds.ts';
+import { playRounds, type PlayOptions } from './play-rounds.ts';
+import { judgeMetrics } from './round-needs.ts';
 import { needing } from '../../../runtime/testing/loud-skips.ts';
-import { findOpenFigures } from '../../gate/gate-verdict.ts';
+import { findOpenFigures, hasRegression } from '../../gate/gate-verdict.ts';
 
 const clock = () => new VirtualClock();
 
@@ -247,7 +248,10 @@ test.runIf(needing('two cores', availableParallelism() >= 2, 'sharing the machin
         return times(factor)(which, round);
       },
     });
-    await playRounds([...['a', 'b', 'c', 'd'].map((id) => experiment(id, 1.2, true)), experiment('wide', 1.2, false)], options());
+    await playRounds(
+      [...['a', 'b', 'c', 'd'].map((id) => experiment(id, 1.08, true)), experiment('wide', 1.2, false)],
+      options(),
+    );
     const shared = seen.filter(({ beside }) => beside > 0);
     expect(new Set(shared.map(({ id }) => id))).toEqual(new Set(['a', 'b', 'c', 'd']));
     expect(Math.max(...shared.map(({ round }) => round))).toBe(20);
@@ -266,4 +270,67 @@ test('memory that grew in each of ten rounds is judged then, among however many 
     return [...judgeMetrics(all).values()].filter(({ verdict }) => verdict === 'slower').length;
   };
   expect([verdicts('prepared'), verdicts('time')]).toEqual([1, 0]);
+});
+
+describe('among many benchmarks', () => {
+  /** Plays fifty benchmarks, of which the last has `factor`. Returns their ids in the order of their rounds, and the rows. */
+  async function playMany(factor: number, over: { readonly trialRatio?: number; readonly isAccepted?: boolean } = {}) {
+    const played: string[] = [];
+    const experiments = Array.from({ length: 50 }, (_, at): Experiment => {
+      const id = at === 49 ? 'slow' : `same-${at}`;
+      return {
+        kind: 'microbenchmark',
+        id,
+        trialRatio: at === 49 ? over.trialRatio : undefined,
+        metrics: [{ id, measure: 'time', unit: 'ns', better: 'lower' }],
+        play: async (which) => (played.push(id), times(at === 49 ? factor : 1)(which, 0)),
+      };
+    });
+    const acceptances = over.isAccepted === true ? [{ benchmark: 'slow', ratio: 2 * factor, reason: 'wanted' }] : [];
+    const isDecided: PlayOptions['isDecided'] = (soFar) => hasRegression(subjectsOf(soFar, 'the budget'), { acceptances });
+    return { played, rows: subjectsOf(await playRounds(experiments, options({ isDecided })), 'the budget') };
+  }
+
+  test.each([
+    [30, 8],
+    [1.2, 30],
+  ])(
+    'one that is %d times as slow gets all rounds after its first, and the gate ends after %i of them',
+    async (factor, rounds) => {
+      const { played, rows } = await playMany(factor);
+      expect(played.slice(played.indexOf('slow'))).toEqual(Array.from({ length: rounds }, () => 'slow'));
+      expect(rows.at(-1)?.verdict).toBe('slower');
+      expect(rows[0]).toMatchObject({ verdict: 'undecided', overtaken: true, reason: expect.stringContaining('another figure') });
+    },
+  );
+
+  test('the one with the slowest trial is first', async () => {
+    expect((await playMany(30, { trialRatio: 20 })).played).toHaveLength(8);
+  });
+
+  test('an accepted slowdown stops nothing', async () => {
+    const { rows } = await playMany(30, { isAccepted: true });
+    expect(rows.filter(({ verdict }) => verdict === 'same')).toHaveLength(49);
+  });
+});
+
+test("the end of the budget ends a benchmark's round, and its row gives the factor of the trial", async () => {
+  const time = clock();
+  const endless: Experiment = {
+    kind: 'microbenchmark',
+    id: 'endless',
+    trialRatio: 393,
+    metrics: [{ id: 'endless', measure: 'time', unit: 'ns', better: 'lower' }],
+    async play(_, { signal }) {
+      time.advance(60_000);
+      signal.throwIfAborted();
+      return [{ base: 1, head: 1 }];
+    },
+  };
+  const [row] = subjectsOf(await playRounds([endless], options({ clock: time, budgetMs: 60_000 })), 'the budget');
+  expect(row).toMatchObject({
+    verdict: 'undecided',
+    reason: 'no round ended in time, but a trial call took 393 times as long in HEAD',
+    remedy: expect.stringContaining('too few rounds'),
+  });
 });

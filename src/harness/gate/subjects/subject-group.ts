@@ -10,6 +10,9 @@ import type { Experiment } from '../../compare/rounds/experiment.ts';
 import type { Trees } from '../trees/trees.ts';
 import type { Renaming } from './benchmarks/pairing.ts';
 
+/** The smallest default budget. */
+export const MIN_BUDGET_MS = 600_000;
+
 export interface GateContext extends GateOptions {
   readonly trees: Trees;
   /** The gate's temporary folder. */
@@ -41,7 +44,7 @@ export interface SubjectListing extends Partial<Pick<Gate, 'added' | 'removed' |
   readonly unselected?: readonly string[];
   /** accepted.json and thresholds.json, with this kind's other names replaced by its ids. */
   readonly lists: GateLists;
-  /** Does the rest of the set-up, which does not count against the budget. */
+  /** Does the rest of the set-up, which does not count against the budget, except for `cost.spentMs`. */
   prepare(): Promise<SubjectGroup> | SubjectGroup;
 }
 
@@ -51,8 +54,11 @@ export interface SubjectGroup {
   readonly experiments: readonly Experiment[];
   /** Subjects that need no measurement. */
   readonly unaffected?: readonly GateSubject[];
-  /** For the default budget: the assumed time of one round of all experiments, or the measured time of all their rounds. */
-  readonly cost: { readonly roundMs?: number; readonly totalMs?: number };
+  /**
+   * For the default budget: the assumed time of one round of all experiments, or the measured time of all their rounds. `spentMs`
+   * is the part of the budget that `prepare` has used.
+   */
+  readonly cost: { readonly roundMs?: number; readonly totalMs?: number; readonly spentMs?: number };
   /** Judges what needs no rounds. An experiment that has the id of such a subject is not timed. */
   count?(budgetMs: number): Promise<GateSubject[]>;
   /** Completes the subjects of `count` with what was too rare then. */

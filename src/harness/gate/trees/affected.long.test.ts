@@ -11,7 +11,7 @@ const suite = (benchmark: string, head = '') => `import fs from 'node:fs'; ${hea
   export default { prepare: () => ({ benchmarks: [{ name: 'a', ${benchmark} }] }) };`;
 
 /** Returns the files of `common` in the folder bench that are not affected, and the notes. */
-async function unaffected(common: Files, before: Files, after: Files, key = 'a') {
+async function unaffected(common: Files, before: Files, after: Files, key = 'a', limitMs?: number) {
   using base = new Project({ ...common, ...before });
   using head = new Project({ ...common, ...after });
   if (key !== 'a') for (const project of [base, head]) project.link('vitest');
@@ -19,14 +19,19 @@ async function unaffected(common: Files, before: Files, after: Files, key = 'a')
     .filter((file) => file.startsWith('bench/'))
     .map((file) => ({ id: file, files: { base: file, head: file }, names: { base: key, head: key }, edited: false }));
   const notes: string[] = [];
-  const { unaffected: found, unreached } = await findEffects(benchmarks, {
+  const {
+    unaffected: found,
+    unreached,
+    ranked,
+  } = await findEffects(benchmarks, {
     trees: { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } },
     clock: systemClock,
     signal: new AbortController().signal,
+    ...(limitMs !== undefined && { limitMs }),
     onStep() {},
     onNote: (note) => notes.push(note),
   });
-  return { files: found.map(({ id }) => id), notes, unreached };
+  return { files: found.map(({ id }) => id), notes, unreached, ranked: [...ranked] };
 }
 
 test('only a benchmark that uses no changed path is not affected', { timeout: 180_000 }, async () => {
@@ -135,4 +140,81 @@ test('with vitest, the configuration counts', { tags: 'nightly', timeout: 180_00
     't > b',
   );
   expect(notes).toEqual(['bench/c.bench.js is measured, because it uses vitest.config.js.']);
+});
+
+test('a function that runs only now and then affects its benchmark, and is named as not run', { timeout: 180_000 }, async () => {
+  const library = (version: number) => ({
+    'rare.js': `export function compact() { return ${version}; }
+      export function flush() { return ${version}; }
+      export function unused() { return ${version}; }`,
+    'branch.js': `export function pick(isRare) {
+      if (isRare) return ${version};
+      if (isRare === null) return 0;
+      return isRare === false ? ${version} : 0;
+    }`,
+  });
+  const head = "import { append, later, plain } from '../log.js'; import { pick } from '../branch.js';";
+  const { files, unreached } = await unaffected(
+    {
+      'log.js': `import { compact, flush } from './rare.js';
+        let rows = 0;
+        const shrink = () => compact();
+        export function append() { if (++rows === -1) shrink(); }
+        export const later = () => clearTimeout(setTimeout(flush, 60_000));
+        export const plain = () => rows;`,
+      'bench/append.js': suite('operation: append', head),
+      'bench/later.js': suite('operation: later', head),
+      'bench/pick.js': suite('operation: () => pick(false)', head),
+      'bench/plain.js': suite('operation: plain', head),
+    },
+    library(1),
+    library(2),
+  );
+  expect(files).toEqual(['bench/plain.js']);
+  expect(unreached).toEqual(['a branch of pick (branch.js:2)', 'compact (rare.js)', 'flush (rare.js)', 'unused (rare.js)']);
+});
+
+test('under vitest, functions and branches are seen through an index file', { timeout: 180_000 }, async () => {
+  const library = (version: number) => ({
+    'sums.ts': `export const same = (): number => 0;
+      export class Sum { add(isRare: boolean): number {
+        if (isRare) return ${version};
+        return -${version};
+      } }
+      export default function (): number { return ${version}; }`,
+  });
+  const bench = (call: string) => `import { test } from 'vitest'; import { same, Sum } from '../index.ts';
+    test('t', ({ bench }) => bench('b', () => ${call}).run());`;
+  const { files, unreached, ranked } = await unaffected(
+    {
+      'index.ts': "export * from './sums.ts';",
+      'bench/a.bench.ts': bench('new Sum().add(false)'),
+      'bench/b.bench.ts': bench('same()'),
+    },
+    library(1),
+    library(2),
+    't > b',
+  );
+  expect([files, ranked]).toEqual([['bench/b.bench.ts'], ['bench/a.bench.ts', 'bench/b.bench.ts']]);
+  expect(unreached).toEqual(['a branch of Sum.add (sums.ts:3)', 'default (sums.ts)']);
+});
+
+test('a benchmark that uses changed data or a changed constant is not ranked', { timeout: 180_000 }, async () => {
+  const changing = (size: number) => ({ 'size.txt': `${size}`, 'size.js': `export const SIZE = ${size};` });
+  const { files, ranked } = await unaffected(
+    {
+      'bench/constant.js': suite('operation: () => SIZE', "import { SIZE } from '../size.js';"),
+      'bench/data.js': suite("operation: () => fs.readFileSync('size.txt')"),
+    },
+    changing(1),
+    changing(2),
+  );
+  expect([files, ranked]).toEqual([[], []]);
+});
+
+test('a trial run that never ends is stopped, and it and the later ones count as affected', { timeout: 180_000 }, async () => {
+  const common = { 'bench/a.js': suite('operation() { for (;;); }'), 'bench/b.js': suite('operation() {}') };
+  const { files, notes, ranked } = await unaffected(common, { 'a.md': '1' }, { 'a.md': '2' }, 'a', 1_000);
+  expect([files, ranked]).toEqual([[], []]);
+  expect(notes).toEqual([expect.stringContaining('bench/a.js and all later files are measured')]);
 });

@@ -13,6 +13,7 @@ import { serveVitest } from '../../benchmarks/micro/runners/vitest-servers.ts';
 import { markUnread, showsReads, wasRead } from './access-times.ts';
 import type { CommonBenchmark } from '../subjects/benchmarks/benchmarks.ts';
 import { type ChangedPath, findChangedPaths } from './changed-files.ts';
+import { makeDeadline } from '../../compare/rounds/deadline.ts';
 import type { Surroundings } from '../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../subjects/benchmarks/paired-round.ts';
 import { BenchmarkProcess } from '../subjects/benchmarks/benchmark-process.ts';
@@ -26,6 +27,8 @@ export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> 
   readonly trees: Readonly<Record<Side, Pick<Tree, 'folder' | 'project'>>> & { readonly checkout?: string };
   /** Whether trial runs are short. They may then miss what a benchmark does rarely. */
   readonly isBrief?: boolean;
+  /** Time for all trial runs. Benchmarks that have had none by then count as affected. Default: no limit. */
+  readonly limitMs?: number;
   readonly onStep: (step: string) => void;
   /** Receives the reason why a file's benchmarks are measured. */
   readonly onNote?: ((note: string) => void) | undefined;
@@ -40,16 +43,31 @@ export interface ChangeEffects {
   readonly unaffected: readonly CommonBenchmark[];
   /** By the ids of the benchmarks whose trial runs succeeded. */
   readonly reached: ReadonlyMap<string, ReachedChanges>;
-  /** Changed functions of HEAD that no trial run was seen to call. Empty if a benchmark had no trial run. */
+  /** Ids of the benchmarks whose trial runs say which of them a slowdown would show in best. For the others, that is unknown. */
+  readonly ranked: ReadonlySet<string>;
+  /** HEAD's time in a trial run, divided by BASE's. That is rough, and only says where to look first. */
+  readonly ratios: ReadonlyMap<string, number>;
+  /** Changed functions and branches of HEAD that no trial run was seen to run. Empty if a benchmark had no trial run. */
   readonly unreached: readonly string[];
 }
 
-export const UNKNOWN_EFFECTS: ChangeEffects = { unaffected: [], reached: new Map(), unreached: [] };
+export const UNKNOWN_EFFECTS: ChangeEffects = {
+  unaffected: [],
+  reached: new Map(),
+  ranked: new Set(),
+  ratios: new Map(),
+  unreached: [],
+};
 
 interface Findings {
   /** Parses a changed module once. Undefined for other paths. */
   readonly readSource: (changed: ChangedPath) => SourceChange | undefined;
   readonly reached: Map<string, ReachedChanges>;
+  readonly ratios: Map<string, number>;
+  /** The changed paths that each benchmark may use in ways that no count of calls shows. */
+  readonly unseen: Map<string, readonly string[]>;
+  /** Changed modules in which some benchmark calls a change again and again. */
+  readonly hot: Set<string>;
   /** Changed paths that a trial run has used. */
   readonly read: Set<string>;
   /** Changed modules whose functions may have run unseen. */
@@ -61,10 +79,20 @@ interface Findings {
  * @throws the signal's reason
  */
 export async function findEffects(all: readonly CommonBenchmark[], options: AffectedOptions): Promise<ChangeEffects> {
-  const { trees, signal, onStep, onNote } = options;
+  const { trees, clock, signal, limitMs, onStep, onNote } = options;
+  using deadline = makeDeadline(clock, limitMs, signal);
+  const limited = { ...options, signal: deadline.signal };
   let left = all.filter(({ files, names }) => files.base === files.head && names?.base === names?.head);
   const [seen, equal] = [new Set<string>(), new Set<string>()];
-  const findings: Findings = { readSource: makeSourceReader(trees), reached: new Map(), read: new Set(), opaque: new Set() };
+  const findings: Findings = {
+    readSource: makeSourceReader(trees),
+    reached: new Map(),
+    ratios: new Map(),
+    unseen: new Map(),
+    hot: new Set(),
+    read: new Set(),
+    opaque: new Set(),
+  };
   let sources: readonly ChangedPath[] = [];
   try {
     for (let pass = 0; left.length > 0; pass++) {
@@ -81,13 +109,19 @@ export async function findEffects(all: readonly CommonBenchmark[], options: Affe
       left = [];
       for (const [at, [file, benchmarks]] of [...files].entries()) {
         onStep(`checking whether ${file} is affected, ${at + 1} of ${files.size}`);
-        left.push(...(await unaffectedIn(file, benchmarks, changed, findings, options)).filter(({ edited }) => !edited));
+        left.push(...(await unaffectedIn(file, benchmarks, changed, findings, limited)).filter(({ edited }) => !edited));
+        signal.throwIfAborted();
+        if (!deadline.signal.aborted) continue;
+        onNote?.(`${file} and all later files are measured, because the trial runs have used up their part of the budget.`);
+        break;
       }
     }
     if (left.length > 0 && left.length === all.length)
       options.onUnread?.(sources.map(({ path }) => path).filter((path) => !findings.read.has(path)));
     const isComplete = all.every(({ id }) => findings.reached.has(id));
-    return { unaffected: left, reached: findings.reached, unreached: isComplete ? listUnreached(sources, findings) : [] };
+    const { reached, ratios, unseen, hot } = findings;
+    const ranked = new Set([...unseen].filter(([, paths]) => paths.every((path) => hot.has(path))).map(([id]) => id));
+    return { unaffected: left, reached, ranked, ratios, unreached: isComplete ? listUnreached(sources, findings) : [] };
   } catch (error) {
     signal.throwIfAborted();
     onNote?.(`All benchmarks are measured, because ${errorMessage(error)}.`);
@@ -114,11 +148,9 @@ function makeSourceReader({ base, head }: AffectedOptions['trees']): Findings['r
 /** Matches tests, benchmarks and their helpers. Nobody expects a benchmark to run those. */
 const NO_PRODUCT = /\.(test|spec|test-d|bench|benchmark)\.|(^|\/)(tests?|testing|__tests__|bench)\//;
 
-function listUnreached(sources: readonly ChangedPath[], { readSource, reached, opaque }: Findings): string[] {
-  const called = new Set([...reached.values()].flatMap((changes) => [...changes.keys()]));
+function listUnreached(sources: readonly ChangedPath[], { readSource, opaque }: Findings): string[] {
   const visible = sources.filter(({ path }) => !opaque.has(path) && !NO_PRODUCT.test(path));
-  const changed = new Set(visible.flatMap((each) => readSource(each)?.listChangedFunctions() ?? []));
-  return [...changed].filter((name) => !called.has(name));
+  return [...new Set(visible.flatMap((each) => readSource(each)?.listUnreached() ?? []))];
 }
 
 /** Matches installed packages, git's files, workflows, documents and pictures. Nobody expects a benchmark to read those. */
@@ -138,10 +170,10 @@ async function unaffectedIn(
 ): Promise<CommonBenchmark[]> {
   await using cleanup = new AsyncDisposableStack();
   // Use fresh servers, because Vite reads a module only once.
-  cleanup.use(serveVitest());
+  cleanup.use(serveVitest(options.signal));
   const keys = benchmarks.map((each) => findKey('head', each));
   const runs = await Promise.allSettled(SIDES.map((side) => runSide(side, file, keys, changed, options)));
-  options.signal.throwIfAborted();
+  if (options.signal.aborted) return [];
   const trials = runs.flatMap((run) => (run.status === 'fulfilled' ? [run.value] : []));
   // The measurement reports the error of a run that failed.
   if (trials.length < SIDES.length) {
@@ -153,9 +185,12 @@ async function unaffectedIn(
   const causes = new Set<string>();
   const unaffected = benchmarks.filter((benchmark) => {
     const ofSides = sides.flatMap(({ byKey }) => byKey.get(findKey('head', benchmark)) ?? []);
-    if (ofSides.length < SIDES.length) return false;
+    const [base, head] = ofSides;
+    if (base === undefined || head === undefined) return false;
+    if (base.callMs > 0 && head.callMs > 0) findings.ratios.set(benchmark.id, head.callMs / base.callMs);
+    findings.unseen.set(benchmark.id, [...base.unseen, ...head.unseen]);
     // A later entry replaces an earlier one, so the higher rate of the two sides stays.
-    const reached = new Map(ofSides.flatMap((changes) => [...changes]).sort(([, one], [, other]) => one - other));
+    const reached = new Map(ofSides.flatMap(({ changes }) => [...changes]).sort(([, one], [, other]) => one - other));
     findings.reached.set(benchmark.id, reached);
     for (const name of reached.keys()) causes.add(name);
     return reached.size === 0;
@@ -182,6 +217,7 @@ function interpret({ side, realFolder, exercised, used }: Trial, findings: Findi
   const reach = findReach(side, exercised, changes);
   for (const { path } of used) findings.read.add(path);
   for (const path of reach.opaque) findings.opaque.add(path);
+  for (const path of reach.hot) findings.hot.add(path);
   return reach;
 }
 

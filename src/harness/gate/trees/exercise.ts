@@ -7,16 +7,19 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { batchOf, calibrate } from '../../benchmarks/micro/batch.ts';
+import { type Batch, batchOf, calibrate } from '../../benchmarks/micro/batch.ts';
 import { type BenchmarkFile, runFile } from '../../benchmarks/micro/load.ts';
-import { andThen, type Started } from '../../benchmarks/micro/runners/offers.ts';
+import { andThen, NO_BENCHMARK, type Started } from '../../benchmarks/micro/runners/offers.ts';
 import { getReady } from '../../benchmarks/micro/ready-benchmark.ts';
 import { checkSizes, startState } from '../../benchmarks/micro/sized/ready-state.ts';
-import { type CalledFunctions, coverCalls } from './call-coverage.ts';
+import { CallCoverage, type CalledFunctions } from './call-coverage.ts';
 
 /** A benchmark runs as long and as often as in a round, so it reaches the files that a measurement would reach. */
 const EXERCISE_MS = 300;
 const MIN_CALLS = 16;
+
+/** Slow calls end after this time, however few they are. */
+const MAX_EXERCISE_MS = 1_000;
 
 /** The time in a quick gate, and for a sized benchmark, whose set-up has already taken it to its limit. */
 const BRIEF_MS = 25;
@@ -28,6 +31,10 @@ export interface ExercisedBenchmark {
   /** Functions that its further calls ran in `elapsedMs`. */
   readonly calls: CalledFunctions;
   readonly elapsedMs: number;
+  /** Functions that those calls did not run, but may run now and then. */
+  readonly nearby: CalledFunctions;
+  /** Time of its fastest call, slowed by the counting. 0 if the clock cannot tell. */
+  readonly callMs: number;
   /** Whether another thread or process may have worked for it. Their functions cannot be seen. */
   readonly hasHelpers: boolean;
 }
@@ -35,6 +42,8 @@ export interface ExercisedBenchmark {
 export interface Exercised {
   /** Functions that ran while the file was loaded and its suite was prepared. */
   readonly prepared: CalledFunctions;
+  /** The JavaScript that ran for each module of interest, by its real path. */
+  readonly scripts: Readonly<Record<string, string>>;
   /** The benchmarks that ran, in order. One of the kind 'process' is left out, because its tools may have caches. */
   readonly benchmarks: readonly ExercisedBenchmark[];
   /** Paths that were used in ways that need not set an access time, such as a test for existence. */
@@ -56,7 +65,8 @@ export async function exercise(
   const probed = watchCalls(['exists', 'access', 'stat', 'lstat']);
   const copied = watchCalls(['copyFile', 'cp', 'link', 'rename']);
   const hasHelpers = watchHelpers();
-  const takeCalls = await coverCalls(wanted.modules);
+  const coverage = new CallCoverage(wanted.modules);
+  await coverage.start();
   const never = new AbortController().signal;
   const benchmarks: ExercisedBenchmark[] = [];
   let prepared: CalledFunctions | undefined;
@@ -66,21 +76,35 @@ export async function exercise(
     const isSized = benchmark.kind === 'sized';
     const ready = isSized ? await startState(benchmark, checkSizes(benchmark)[1], cleanup) : await getReady(benchmark);
     if ('count' in ready) await ready.count?.();
-    const setUp = await takeCalls();
+    const { called: setUp } = await coverage.take();
     const startMs = clock.now();
-    if (!isSized) await batchOf(ready, MIN_CALLS)();
-    await calibrate(ready, clock, isSized || wanted.isBrief ? BRIEF_MS : EXERCISE_MS, never);
+    const callMs = await timeFastestCall(batchOf(ready, 1), isSized ? 0 : MIN_CALLS, clock);
+    const restMs = (isSized || wanted.isBrief ? BRIEF_MS : EXERCISE_MS) - (clock.now() - startMs);
+    if (restMs > 0) await calibrate(ready, clock, restMs, never);
     const elapsedMs = clock.now() - startMs;
     await cleanup.disposeAsync();
-    benchmarks.push({ key, setUp, calls: await takeCalls(), elapsedMs, hasHelpers: hasHelpers() });
+    const taken = await coverage.take();
+    benchmarks.push({ key, setUp, calls: taken.called, elapsedMs, nearby: taken.findNearby(), callMs, hasHelpers: hasHelpers() });
   };
-  await runFile(place, async (key, offer) => {
+  // The runner's own calls would count for the set-up of the next benchmark.
+  await runFile({ ...place, only: NO_BENCHMARK }, async (key, offer) => {
     if (!wanted.names.includes(key)) return;
-    prepared ??= await takeCalls();
+    prepared ??= (await coverage.take()).called;
     const started = await offer.start();
     await andThen(run(key, started), started.stop);
   });
-  return { prepared: prepared ?? {}, benchmarks, probed: [...probed], copied: [...copied] };
+  return { prepared: prepared ?? {}, scripts: coverage.listScripts(), benchmarks, probed: [...probed], copied: [...copied] };
+}
+
+async function timeFastestCall(call: Batch, calls: number, clock: Pick<Clock, 'now'>): Promise<number> {
+  const endMs = clock.now() + MAX_EXERCISE_MS;
+  const timesMs: number[] = [];
+  while (timesMs.length < calls && clock.now() < endMs) {
+    const startMs = clock.now();
+    await call();
+    timesMs.push(clock.now() - startMs);
+  }
+  return timesMs.length === 0 ? 0 : Math.min(...timesMs);
 }
 
 /** Returns a function that says whether a thread or a child process has been started so far. Its results may still be in use. */

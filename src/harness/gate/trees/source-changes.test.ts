@@ -27,7 +27,7 @@ test.each([
   ['a new function', 'export class', 'export function more() {} export class', ['more']],
 ])('a change of %s stays within its functions', (_, from, to, names) => {
   const change = compare(from, to);
-  expect([change.isFileWide, change.listChangedFunctions()]).toEqual([false, names.map((name) => `${name} (a.ts)`)]);
+  expect([change.isFileWide, change.listUnreached()]).toEqual([false, names.map((name) => `${name} (a.ts)`)]);
 });
 
 test.each([
@@ -41,10 +41,23 @@ test.each([
   expect(compare(from, to).isFileWide).toBe(true);
 });
 
-test('calls count for the changed function around them, unless their offsets are not those of the file', () => {
+test('calls count for the changed function around them, wherever a tool has moved it', () => {
+  const script = 'const moved = 1; function add(a) { return [a].map((each) => each + 2); }';
+  const start = script.indexOf('(each)');
+  const callback = { start, end: start + '(each) => each + 2'.length, calls: 7 };
   const change = compare('each + 1', 'each + 2');
-  const start = SOURCE.indexOf('(each)');
-  const callback = { start, end: start + '(each) => each + 1'.length, calls: 7 };
-  expect(change.countCalls('head', [callback])).toEqual(new Map([['add (a.ts)', 7]]));
-  expect(change.countCalls('head', [{ ...callback, end: callback.end + 1 }])).toBeUndefined();
+  expect(change.makeCounter('head', script)?.([callback])).toEqual(new Map([['add (a.ts)', 7]]));
+  expect(change.listUnreached()).toEqual([]);
+});
+
+test('a script that lacks the name of a changed function cannot be counted', () => {
+  expect(compare('each + 1', 'each + 2').makeCounter('head', 'function a(b) { return b; }')).toBeUndefined();
+});
+
+test.each([
+  ['an exported constant', 'export const handlers = { ', 'export const handlers = { size: 1, ', true],
+  ['a private constant', '10', '11', false],
+  ['a method of an exported object', '3n', '4n', false],
+])('whether other modules can use a change of %s unseen', (_, from, to, expected) => {
+  expect(compare(from, to).changesExports).toBe(expected);
 });

@@ -39,6 +39,9 @@ export interface Started {
 
 export type Visit = (key: string, offer: Offer) => Promise<void>;
 
+/** A value for `Offers.only` that is no key. The runner then calls no benchmark by itself. */
+export const NO_BENCHMARK = '\0';
+
 /** Collects the benchmarks that one file hands over. A process runs only one such file, because runners keep global state. */
 class Offers {
   /** Notes on features that the file uses but that are not applied. Its benchmarks are still measured. */

@@ -4,7 +4,7 @@
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
 import { pathOf } from './describe-tree.ts';
-import { andThen, type Declared, isThenable, type Offer, offers, type Started } from './offers.ts';
+import { andThen, type Declared, isThenable, NO_BENCHMARK, type Offer, offers, type Started } from './offers.ts';
 
 type Mode = 'warmup' | 'run';
 type Hook = (this: Task, mode: Mode) => unknown;
@@ -64,7 +64,7 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
         // Ignore the name of a `Bench` that vitest created, because it is only a position number.
         group: tasks === undefined ? this.name : undefined,
         start: () => {
-          isStarted = true;
+          isStarted = offers.only !== NO_BENCHMARK;
           return startTask(this, task, operation, hooks);
         },
       };

@@ -1,6 +1,5 @@
 // Validates a benchmark of the kind 'sized', and starts its state at one size.
 
-import { systemClock } from '../../../../runtime/clock.ts';
 import type { SizedBenchmark, SizedState } from '../benchmark.ts';
 import { getReady, type ReadyBenchmark } from '../ready-benchmark.ts';
 
@@ -32,12 +31,10 @@ export async function startState(benchmark: SizedBenchmark, size: number, cleanu
     throw new TypeError(`start(${size}) must return an object with a function operation(), as in { operation: () => work() }`);
   if (state.probe !== undefined && typeof state.probe !== 'function')
     throw new TypeError(`the probe that start(${size}) returns must be a function, not ${typeof state.probe}`);
-  const startMs = systemClock.now();
-  const { operation, operationsPerCall } = await getReady({
+  const { operation, operationsPerCall, firstCallMs } = await getReady({
     name: benchmark.name,
     operation: state.operation.bind(state),
     operationsPerCall: state.operationsPerCall ?? 1,
   });
-  const firstCallMs = systemClock.now() - startMs;
   return { operation, operationsPerCall, firstCallMs, ...(state.probe && { probe: state.probe.bind(state) }) };
 }

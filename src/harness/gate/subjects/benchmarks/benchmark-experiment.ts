@@ -6,6 +6,7 @@ import { medianOf } from '../../../../runtime/median.ts';
 import type { CountedBenchmark } from '../../../benchmarks/micro/instructions/protocol.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Experiment, Metric, Pair, RoundKind, Surroundings } from '../../../compare/rounds/experiment.ts';
+import { isLopsided, playLopsidedRound } from './lopsided-round.ts';
 import { type PairedRound, type PairedSamples, playPairedRound, type Projects, type Side } from './paired-round.ts';
 import { meanOf } from '../../../../runtime/sum.ts';
 import type { Injection } from './injection.ts';
@@ -17,6 +18,8 @@ export interface BenchmarkExperimentOptions {
   readonly injection: Injection | undefined;
   /** ln of the smallest time ratio that counts as a change. Default: `MIN_CHANGE`. */
   readonly leastChange?: number | undefined;
+  /** See `Experiment`. */
+  readonly trialRatio?: number | undefined;
   /** Receives the samples of every round, so that they can be judged in other ways. */
   readonly onRound?: (which: RoundKind, samples: PairedSamples) => void;
 }
@@ -82,6 +85,7 @@ export class BenchmarkExperiment implements Experiment {
   readonly metrics: readonly Metric[];
   readonly edited: boolean;
   readonly leastChange: number | undefined;
+  readonly trialRatio: number | undefined;
   readonly #figures: readonly Figure[];
   readonly #benchmark: CommonBenchmark;
   readonly #options: BenchmarkExperimentOptions;
@@ -92,6 +96,7 @@ export class BenchmarkExperiment implements Experiment {
     this.id = benchmark.id;
     this.edited = benchmark.edited;
     this.leastChange = options.leastChange;
+    this.trialRatio = options.trialRatio;
     this.#figures = figuresOf(benchmark.id, options.leastChange);
     this.metrics = this.#figures.map((each) =>
       each.measure === 'time' ? each : { ...each, question: { topic: 'benchmark', name: this.id, figure: each.measure } },
@@ -140,9 +145,10 @@ export class BenchmarkExperiment implements Experiment {
     return { base: of('base'), head: { ...of('head'), extraShare: injection?.share } };
   }
 
-  async play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]> {
+  async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
     const { projects, injection, onRound } = this.#options;
     this.#prepared ??= await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    if (isLopsided(this.#prepared.pair)) return [await playLopsidedRound(this.#prepared.pair, surroundings)];
     const round = await playPairedRound(this.#prepared.pair, surroundings, this.#stalls.samplingMs);
     this.#stalls.record(round.samples);
     onRound?.(which, round.samples);

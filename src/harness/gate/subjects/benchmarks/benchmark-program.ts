@@ -18,7 +18,14 @@ import { watchHelperThreads } from '../../../benchmarks/micro/helper-threads.ts'
 import { listFile, loadBenchmark, type LoadedBenchmark, runFile } from '../../../benchmarks/micro/load.ts';
 import { OwnTime } from '../../../benchmarks/micro/own-time.ts';
 import { getReady, type ReadyBenchmark } from '../../../benchmarks/micro/ready-benchmark.ts';
-import type { BenchmarkReply, BenchmarkCommand, BenchmarkOutcome, Injected, Sample } from './benchmark-protocol.ts';
+import {
+  type BenchmarkReply,
+  type BenchmarkCommand,
+  type BenchmarkOutcome,
+  type Injected,
+  type Sample,
+  SLOW_CALL_MS,
+} from './benchmark-protocol.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
 
@@ -82,6 +89,9 @@ const SIZE_ATTEMPTS = 10;
  */
 async function sizeOfSample(): Promise<{ readonly calls: number; readonly sampleMs: number }> {
   const each = theBenchmark();
+  const callMs = await timeBatch(1);
+  // One slow call may be a rare one.
+  if (Math.min(callMs, each.firstCallMs) >= SLOW_CALL_MS) return { calls: 1, sampleMs: callMs };
   await warm(await calibrate(each, ownTime, CALIBRATION_MS / 4, never, SAMPLE_MS));
   let calls = await calibrate(each, ownTime, CALIBRATION_MS, never, SAMPLE_MS);
   let sampleMs = 0;

@@ -7,6 +7,9 @@ import type { SizedResult } from '../../../result/parts/sized-benchmarks.ts';
 import type { Exercised } from '../../trees/exercise.ts';
 import type { Injection } from './injection.ts';
 
+/** A call of this length is compiled while it runs, so it needs neither a warm-up nor a calibration. */
+export const SLOW_CALL_MS = 800;
+
 export type FileWork = { readonly do: 'count' } | { readonly do: 'measure-sizes'; readonly timeBudgetMs: number };
 
 export type BenchmarkCommand =

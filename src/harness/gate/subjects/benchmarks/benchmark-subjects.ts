@@ -8,11 +8,12 @@ import { acceptCount } from '../../lists/accepted.ts';
 import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
 import { ignoreSmallChanges } from '../../lists/min-change.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
+import { makeDeadline } from '../../../compare/rounds/deadline.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { hasFailed } from '../../gate-verdict.ts';
 import { isInShard } from '../../shard.ts';
 import { type ChangeEffects, findEffects, UNKNOWN_EFFECTS } from '../../trees/affected.ts';
-import { measuresAll, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
+import { measuresAll, MIN_BUDGET_MS, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
 import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
@@ -28,6 +29,9 @@ import { AUTO, checkTimed, chooseTimed, isTimedBy } from './timed-selection.ts';
  * are slower.
  */
 const ROUND_MS = 1_400;
+
+/** Share of the budget that the trial runs may take. */
+const TRIAL_SHARE = 0.5;
 
 export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
   const { trees, clock, signal, random, shard } = context;
@@ -77,7 +81,12 @@ async function prepareBenchmarks(
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const isBrief = context.timed?.includes(AUTO) === true;
-  const effects = measuresAll(context) ? UNKNOWN_EFFECTS : await findEffects(candidates, { ...context, isBrief, onUnread });
+  const limitMs = TRIAL_SHARE * (context.budgetMs ?? MIN_BUDGET_MS);
+  const trialStartMs = context.clock.now();
+  const effects = measuresAll(context)
+    ? UNKNOWN_EFFECTS
+    : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
+  const spentMs = context.clock.now() - trialStartMs;
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
   const fails = (subject: GateSubject): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
@@ -88,18 +97,24 @@ async function prepareBenchmarks(
   const hasWorsened = isQuick && sized.some(fails);
   if (hasWorsened) context.onNote?.('A sized benchmark fails the gate, so the benchmarks of --timed are not timed.');
   const wanted = hasWorsened ? [] : affected.filter(({ isSized }) => !isSized);
-  const chosen = await fitToBudget(wanted, effects, context);
+  const chosen = await fitToBudget(wanted, effects, spentMs, context);
   const untimed = timeable.filter((each) => !chosen.includes(each) && !unaffected.includes(each)).map(({ id }) => id);
   // A function may belong to a benchmark that the flags leave out.
   const isWhole = (context.filter ?? context.shard) === undefined && timeable.every((each) => candidates.includes(each));
   context.cleanup.use(serveVitest(context.signal));
   const experiments = chosen.map(
-    (each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }),
+    (each) =>
+      new BenchmarkExperiment(each, {
+        projects,
+        injection,
+        leastChange: leastChangeFor(each.id, thresholds),
+        trialRatio: effects.ratios.get(each.id),
+      }),
   );
   return {
     experiments,
     unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
-    cost: { roundMs: experiments.length * ROUND_MS },
+    cost: { roundMs: experiments.length * ROUND_MS, spentMs },
     count: async (budgetMs) => [
       ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
       ...sized,
@@ -110,7 +125,7 @@ async function prepareBenchmarks(
       const importShare = experiments.find(({ id }) => id === subject.id)?.importShare ?? 0;
       return { ...doubtIfDiluted(subject, importShare), ...(formerId !== undefined && { formerId }) };
     },
-    explain: async (subjects) => (context.profile ? profileSlower(subjects, experiments, context) : subjects),
+    explain: (subjects) => profileSlower(subjects, experiments, context),
     answers: () => counted.gaps,
     describe: (timed) => ({
       ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
@@ -125,11 +140,12 @@ async function prepareBenchmarks(
 /** A busy machine times fewer benchmarks with `--timed auto`, because a benchmark with few rounds would stay undecided. */
 async function fitToBudget(
   wanted: BenchmarkList['both'],
-  { reached }: ChangeEffects,
+  effects: ChangeEffects,
+  spentMs: number,
   { timed, budgetMs }: GateContext,
 ): Promise<BenchmarkList['both']> {
   if (timed?.includes(AUTO) !== true || budgetMs === undefined || wanted.length <= 1) return wanted;
-  return chooseTimed(wanted, reached, timed, budgetMs * (await measureFreeCores()));
+  return chooseTimed(wanted, effects, timed, (budgetMs - spentMs) * (await measureFreeCores()));
 }
 
 function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
@@ -158,15 +174,23 @@ export function doubtIfDiluted(subject: GateSubject, importShare: number): GateS
   };
 }
 
+/** Without --cpu-profile, the gate profiles this many benchmarks, for this long in all. Each takes about two seconds. */
+const MAX_PROFILED = 3;
+const PROFILING_MS = 20_000;
+
 /** Profiles the benchmarks that got slower, to find the functions that take more time. */
 async function profileSlower(
   judged: readonly GateSubject[],
   benchmarks: readonly BenchmarkExperiment[],
-  { clock, signal, random, cores, profiles, onStep }: GateContext,
+  { clock, signal: interruption, random, cores, profile: isAskedFor, profiles, onStep }: GateContext,
 ): Promise<GateSubject[]> {
+  using deadline = makeDeadline(clock, isAskedFor ? undefined : PROFILING_MS, interruption);
+  const { signal } = deadline;
   const surroundings = { clock, signal, random, core: cores[0] };
   const subjects: GateSubject[] = [];
-  const slower = judged.filter(({ verdict, measure }) => verdict === 'slower' && measure === 'time');
+  const slower = judged
+    .filter(({ kind, verdict, measure }) => kind === 'microbenchmark' && verdict === 'slower' && measure === 'time')
+    .slice(0, isAskedFor ? undefined : MAX_PROFILED);
   for (const subject of judged) {
     const benchmark = slower.includes(subject) && benchmarks.find(({ id }) => id === subject.id);
     if (!benchmark || signal.aborted) {
@@ -179,7 +203,7 @@ async function profileSlower(
       .catch((error: unknown) => withoutProfile(error, signal));
     subjects.push(taken === undefined ? subject : { ...subject, grown: [...taken.grown] });
     for (const side of SIDES)
-      if (taken !== undefined)
+      if (taken !== undefined && isAskedFor)
         profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
   }
   return subjects;

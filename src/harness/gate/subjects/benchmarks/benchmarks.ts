@@ -11,7 +11,7 @@ import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
 import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
-import type { BenchmarkReply } from './benchmark-protocol.ts';
+import { type BenchmarkReply, SLOW_CALL_MS } from './benchmark-protocol.ts';
 import type { Injection } from './injection.ts';
 import type { GatedIds } from '../../lists/listed-ids.ts';
 import { readOptionalFile } from '../../trees/manifests.ts';
@@ -194,7 +194,7 @@ function problemOf({ message }: BenchmarkProcessError, file: string, project: st
 
 export interface PreparedBenchmark {
   readonly pair: BenchmarkPair;
-  /** Whether the benchmark returns promises in BASE or in HEAD. */
+  /** Whether the benchmark returns promises in BASE or in HEAD, or is too slow to find that out and to count its instructions. */
   readonly isAsync: boolean;
   /** Estimated share of BASE's time that goes to vitest's wrappers around imports, from 0 to 1. */
   readonly importShare: number;
@@ -253,7 +253,10 @@ async function preparePair(
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };
   };
   const finish = async (side: Side, process: BenchmarkProcess, { calls, sampleMs }: Size) => {
-    const work = await process.ask({ do: 'check-work', calls }, 'checked-work');
+    const isSlow = sampleMs / calls >= SLOW_CALL_MS;
+    const work: Work = isSlow
+      ? { is: 'checked-work', nanoseconds: (1e6 * sampleMs) / calls, isAsync: true }
+      : await process.ask({ do: 'check-work', calls }, 'checked-work');
     const measured: BenchmarkSide = { file: files[side], name: names?.[side], calls, sampleMs };
     if (side === 'base' || injection === undefined) return { work, side: measured };
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');

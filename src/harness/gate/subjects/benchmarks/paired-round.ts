@@ -27,7 +27,7 @@ const MAX_TIMES_AS_MANY = 3;
 /** Disturbed samples are dropped only if at least this share of the wanted number of samples remains. */
 const MIN_UNDISTURBED = 1 / 3;
 
-/** Allocation is measured over one batch that has as many calls as this many samples. */
+/** Allocation is measured over one batch that has as many calls as this many samples, or as all if they are fewer. */
 const ALLOCATION_SAMPLES = 8;
 
 /**
@@ -125,7 +125,7 @@ export async function playPairedRound(
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // Use the same number of calls on both sides, because the noise floor depends on it.
-  const calls = ALLOCATION_SAMPLES * Math.min(pair.base.calls, pair.head.calls);
+  const calls = Math.min(ALLOCATION_SAMPLES, wanted) * Math.min(pair.base.calls, pair.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
     return { allocatedBytes: allocated.bytes, ...known(held.get(side), 'it is ready') };

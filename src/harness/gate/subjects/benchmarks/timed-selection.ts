@@ -3,6 +3,7 @@
 import { known } from '../../../../runtime/assert.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { matchesThreshold } from '../../lists/thresholds.ts';
+import type { ChangeEffects } from '../../trees/affected.ts';
 import type { ReachedChanges } from '../../trees/reached-changes.ts';
 import { BenchmarkProcessError } from './benchmark-process.ts';
 import type { BenchmarkList, CommonBenchmark } from './benchmarks.ts';
@@ -40,21 +41,24 @@ export function checkTimed(
 }
 
 /**
- * Chooses the benchmarks for `--timed auto`: those that the flag also names, and as many others as the budget can decide. A
- * slowdown of a function shows best in the benchmark that calls it most often. Each choice halves the worth of the changes that it
- * covers, so that every change gets a benchmark before one gets many.
+ * Chooses the benchmarks for `--timed auto`: those that the flag also names, those about which the trial runs tell nothing, and as many
+ * others as the budget can decide. A slowdown of a function shows best in the benchmark that calls it most often. Each choice halves the worth of the changes that it
+ * covers, so that every change gets a benchmark before one gets many. A trial run that took more than twice as long in HEAD adds
+ * to a benchmark's worth.
  * @param cpuBudgetMs the budget, times the cores that are free
  */
 export function chooseTimed<Each extends Pick<CommonBenchmark, 'id'>>(
   affected: readonly Each[],
-  reached: ReadonlyMap<string, ReachedChanges>,
+  { reached, ranked, ratios }: Pick<ChangeEffects, 'reached' | 'ranked' | 'ratios'>,
   timed: readonly string[],
   cpuBudgetMs: number,
 ): readonly Each[] {
   const worth = weighChanges(affected, reached);
   const named = timed.filter((entry) => entry !== AUTO);
   const chosen = new Set(affected.filter((each) => isTimedBy(named, each)));
+  const suspicion = ({ id }: Each): number => Math.max(0, Math.log2(ratios.get(id) ?? 1) - 1);
   const score = (candidate: Each): number =>
+    suspicion(candidate) +
     sum([...known(worth.get(candidate), 'each is weighed')], ([change, share]) => {
       const covered = sum([...chosen], (each) => Number(worth.get(each)?.has(change)));
       return share / 2 ** covered;
@@ -63,7 +67,7 @@ export function chooseTimed<Each extends Pick<CommonBenchmark, 'id'>>(
     const scored = affected.filter((each) => !chosen.has(each)).map((each) => ({ each, score: score(each) }));
     chosen.add(known(scored.sort((a, b) => b.score - a.score)[0], 'one is left').each);
   }
-  return affected.filter((each) => chosen.has(each));
+  return affected.filter((each) => chosen.has(each) || !ranked.has(each.id));
 }
 
 /** Returns each benchmark's rate of calls for each change that it calls, as a share of the highest rate. */

@@ -8,7 +8,7 @@ import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { concludeGate } from '../../gate-verdict.ts';
 import { accept } from '../../lists/accepted.ts';
 import { subjectsOf } from '../../../compare/rounds/judge-series.ts';
-import { isPrimary } from '../../../compare/rounds/play-rounds.ts';
+import { isPrimary } from '../../../compare/rounds/round-needs.ts';
 import { leaveUncounted } from './counts/late-routes.ts';
 import { checkSide } from './round-verdict.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';

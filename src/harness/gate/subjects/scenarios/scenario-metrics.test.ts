@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { HUGE } from '../../../compare/rounds/gate-rule.ts';
-import { FIRST_LOOK } from '../../../compare/rounds/play-rounds.ts';
+import { FIRST_LOOK } from '../../../compare/rounds/round-needs.ts';
 import { MEDIAN, TAIL, TIME } from './figures/figure.ts';
 import { expectedMedian } from './figures/request-figures.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';

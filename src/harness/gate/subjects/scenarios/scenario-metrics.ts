@@ -7,7 +7,7 @@ import type { SentRequest } from '../../../observe/calls/call.ts';
 import { type PlannedQuestion, nameQuestion } from '../../../result/parts/questions.ts';
 import { leastChangeFor, type Threshold, tighteningFor } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
-import { FIRST_LOOK } from '../../../compare/rounds/play-rounds.ts';
+import { FIRST_LOOK } from '../../../compare/rounds/round-needs.ts';
 import type { LateRoute } from './counts/late-routes.ts';
 import type { Figure } from './figures/figure.ts';
 import { expectedMedian } from './figures/request-figures.ts';

@@ -50,6 +50,8 @@ export function gateChanges(gate: Gate): GateChange[] {
     const { base, head, ratio } = shownValues(subject);
     const rounds = `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
     const blocking = objections.get(questionKey(askAbout(subject)));
+    // A second benchmark that is probably worse is news, although the gate has stopped before its verdict.
+    const isOvertaken = overtaken === true && (subject.kind === 'scenario' || subject.suspected !== true);
     const isBesideThePoint = verdict === 'undecided' && (blocking === undefined || (hasRegression && subject.suspected !== true));
     return {
       subject,
@@ -74,7 +76,7 @@ export function gateChanges(gate: Gate): GateChange[] {
             : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
       causes,
       note: [acceptance && acceptanceText(acceptance), remarkText(subject)].filter(Boolean).join('; ') || undefined,
-      isFolded: (isQuiet(subject) && blocking === undefined) || overtaken === true || isBesideThePoint,
+      isFolded: (isQuiet(subject) && blocking === undefined) || isOvertaken || isBesideThePoint,
     };
   });
 }
