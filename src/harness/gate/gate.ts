@@ -11,6 +11,7 @@ import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { type Acceptance, type Gate, GATE_VERSION, type GateSubject } from '../result/documents/gate.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
+import { judgeLikelyFirst } from './first-look.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
 import { concludeGate, findOpenFigures, type GateRules, hasFailed, hasRegression } from './gate-verdict.ts';
@@ -32,7 +33,6 @@ import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts'
 import {
   type GateContext,
   measuresAll,
-  MIN_BUDGET_MS,
   type SubjectGroup,
   type SubjectKind,
   type SubjectListing,
@@ -44,6 +44,8 @@ import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
 import { askAbout } from '../verdict/gate-questions.ts';
 
 const SUBJECT_KINDS: readonly SubjectKind[] = [listBenchmarkSubjects, listCommandSubjects, listScenarioSubjects];
+
+const MIN_BUDGET_MS = 600_000;
 
 /** Returns a time budget in ms that suffices for all rounds. In one run, 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(costs: readonly SubjectGroup['cost'][]): number {
@@ -139,7 +141,7 @@ async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableSta
   const judge = async (): Promise<GateOutcome> => {
     await systems?.disposeAsync();
     systems = cleanup.use(new AsyncDisposableStack());
-    return judgeTrees({ ...options, ...found, cleanup: systems, onStep });
+    return judgeLikelyFirst({ ...options, ...found, cleanup: systems, onStep }, judgeTrees);
   };
   // An application may meet the limits of an overlay only at a request.
   return withCopyIfNeeded(judge, (outcome, wasStepRepeated) => {

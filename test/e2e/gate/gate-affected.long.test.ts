@@ -59,6 +59,27 @@ test(
   },
 );
 
+test('among many files, the likely one fails the gate alone, and its row names the function', { timeout: 300_000 }, async () => {
+  using repository = new GatedRepository();
+  const library = (steps: number) => ({
+    'src/total.mjs': `export function total() { let sum = 0; for (let at = 0; at < ${steps}; at++) sum += Math.sqrt(at); return sum; }`,
+  });
+  const others = Array.from({ length: 30 }, (_, at) => [`benchmarks/other-${at}.mjs`, "import 'tinybench'; throw 'loaded';"]);
+  commit(repository, {
+    ...library(1_000),
+    ...(Object.fromEntries(others) as Record<string, string>),
+    '.gitignore': 'results\n',
+    'benchmarks/sums.mjs': `import { Bench } from 'tinybench'; import { total } from '../src/total.mjs';
+      await new Bench().add('all', () => total()).run();`,
+  });
+  commit(repository, library(100_000));
+  const { code, out } = await gate(repository, '--base', 'HEAD~1', '--format', 'json');
+  const { subjects, broken, skipped } = gateSchema.parse(JSON.parse(out));
+  expect([code, broken, skipped?.map(({ file }) => file)]).toEqual([94, [], ['30 other benchmark files']]);
+  expect(subjects).toMatchObject([{ id: 'sums/all', verdict: 'slower' }]);
+  expect(subjects[0]?.grown?.[0]?.name).toBe('total src/total.mjs');
+});
+
 test('passes if nothing is affected, but --all, --inject and --base HEAD measure', { timeout: 300_000 }, async () => {
   using repository = new GatedRepository();
   commit(repository, { '.gitignore': 'results\n', 'bench/other.mjs': suite('const steps = 300;') });

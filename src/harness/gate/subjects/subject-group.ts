@@ -10,9 +10,6 @@ import type { Experiment } from '../../compare/rounds/experiment.ts';
 import type { Trees } from '../trees/trees.ts';
 import type { Renaming } from './benchmarks/pairing.ts';
 
-/** The smallest default budget. */
-export const MIN_BUDGET_MS = 600_000;
-
 export interface GateContext extends GateOptions {
   readonly trees: Trees;
   /** The gate's temporary folder. */
@@ -78,7 +75,7 @@ export interface SubjectGroup {
 }
 
 /** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */
-export function measuresAll({ trees: { base, head }, ...options }: GateContext): boolean {
+export function measuresAll({ trees: { base, head }, ...options }: Omit<GateContext, 'random' | 'profiles'>): boolean {
   const isSelfTest = base.commit === head.commit && (options.base === 'HEAD' || !head.dirty);
   return options.all === true || options.injection !== undefined || isSelfTest;
 }

@@ -27,7 +27,7 @@ async function unaffected(common: Files, before: Files, after: Files, key = 'a',
     trees: { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } },
     clock: systemClock,
     signal: new AbortController().signal,
-    ...(limitMs !== undefined && { limitMs }),
+    limitMs,
     onStep() {},
     onNote: (note) => notes.push(note),
   });

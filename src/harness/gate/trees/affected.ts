@@ -28,7 +28,7 @@ export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> 
   /** Whether trial runs are short. They may then miss what a benchmark does rarely. */
   readonly isBrief?: boolean;
   /** Time for all trial runs. Benchmarks that have had none by then count as affected. Default: no limit. */
-  readonly limitMs?: number;
+  readonly limitMs?: number | undefined;
   readonly onStep: (step: string) => void;
   /** Receives the reason why a file's benchmarks are measured. */
   readonly onNote?: ((note: string) => void) | undefined;
@@ -148,8 +148,12 @@ function makeSourceReader({ base, head }: AffectedOptions['trees']): Findings['r
 /** Matches tests, benchmarks and their helpers. Nobody expects a benchmark to run those. */
 const NO_PRODUCT = /\.(test|spec|test-d|bench|benchmark)\.|(^|\/)(tests?|testing|__tests__|bench)\//;
 
+export function isProductModule(path: string): boolean {
+  return MODULE.test(path) && !NO_PRODUCT.test(path);
+}
+
 function listUnreached(sources: readonly ChangedPath[], { readSource, opaque }: Findings): string[] {
-  const visible = sources.filter(({ path }) => !opaque.has(path) && !NO_PRODUCT.test(path));
+  const visible = sources.filter(({ path }) => !opaque.has(path) && isProductModule(path));
   return [...new Set(visible.flatMap((each) => readSource(each)?.listUnreached() ?? []))];
 }
 

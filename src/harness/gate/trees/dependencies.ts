@@ -137,7 +137,7 @@ async function providePackages(place: string, manifests: readonly string[], opti
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
   await install(manager, folder, installed, signal);
   if (existsSync(join(folder, '.pnp.cjs')))
-    throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
+    throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: use Yarn 2 or newer, or turn it off`);
   await linkOutside(declared, options, place);
   if (kept !== undefined) await keepInstall(kept, (to) => copyPackages(folder, to, manifests, signal));
 }
@@ -288,6 +288,8 @@ async function install({ name, install: args }: Manager, folder: string, install
     CI: 'true',
     // In CI, yarn would refuse an outdated lock file.
     YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
+    // Node cannot load packages from the archives of Plug'n'Play, which is the default since Yarn 2.
+    YARN_NODE_LINKER: 'node-modules',
     HUSKY: '0',
     SKIP_INSTALL_SIMPLE_GIT_HOOKS: '1',
   };

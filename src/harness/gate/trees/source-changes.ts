@@ -40,6 +40,11 @@ export class SourceChange {
     this.changesExports = base !== undefined && head !== undefined && base.exportedValues !== head.exportedValues;
   }
 
+  /** Returns the names of the functions that HEAD has changed or added, such as 'Sessions.flush'. */
+  listChangedNames(): string[] {
+    return this.#changed.head.map(({ name }) => name);
+  }
+
   /** Names the functions that HEAD has changed or added and no counter has seen, and such branches of the other ones. */
   listUnreached(): string[] {
     const { base, head } = this.#modules;

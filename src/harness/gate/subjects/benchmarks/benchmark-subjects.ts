@@ -13,7 +13,7 @@ import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { hasFailed } from '../../gate-verdict.ts';
 import { isInShard } from '../../shard.ts';
 import { type ChangeEffects, findEffects, UNKNOWN_EFFECTS } from '../../trees/affected.ts';
-import { measuresAll, MIN_BUDGET_MS, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
+import { measuresAll, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
 import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
@@ -30,7 +30,7 @@ import { AUTO, checkTimed, chooseTimed, isTimedBy } from './timed-selection.ts';
  */
 const ROUND_MS = 1_400;
 
-/** Share of the budget that the trial runs may take. */
+/** Share of --budget that the trial runs may take. The default budget grows by their time. */
 const TRIAL_SHARE = 0.5;
 
 export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
@@ -81,7 +81,7 @@ async function prepareBenchmarks(
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const isBrief = context.timed?.includes(AUTO) === true;
-  const limitMs = TRIAL_SHARE * (context.budgetMs ?? MIN_BUDGET_MS);
+  const limitMs = context.budgetMs && TRIAL_SHARE * context.budgetMs;
   const trialStartMs = context.clock.now();
   const effects = measuresAll(context)
     ? UNKNOWN_EFFECTS

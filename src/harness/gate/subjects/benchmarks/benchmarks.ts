@@ -294,7 +294,7 @@ function requireWork(base: Work, head: Work): void {
  * Runs two tasks, in parallel if `atOnce` is set. In parallel, it always waits until both have ended. If both fail, it throws the
  * error of `first`.
  */
-async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
+export async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
   return atOnce ? awaitAll([first, second()]) : [await first, await second()];
 }
 

@@ -3,17 +3,16 @@
 import type { Pair, Surroundings } from '../../../compare/rounds/experiment.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';
 import { SLOW_CALL_MS } from './benchmark-protocol.ts';
-import { type BenchmarkPair, type Side, SIDES } from './paired-round.ts';
+import { both } from './benchmarks.ts';
+import { type BenchmarkPair, type Side } from './paired-round.ts';
 
 /** Neither a cold process nor a busy machine explains this factor. */
 const MIN_FACTOR = 10;
 
-/** Shorter samples make the usual round quick enough. */
-const MIN_SAMPLE_MS = 50;
-
+/** A benchmark that has become faster may pay for that with memory, so it gets the usual rounds if they can end in time. */
 export function isLopsided({ base, head }: BenchmarkPair): boolean {
   const factor = head.sampleMs / head.calls / (base.sampleMs / base.calls);
-  return Math.max(base.sampleMs, head.sampleMs) >= MIN_SAMPLE_MS && Math.max(factor, 1 / factor) >= MIN_FACTOR;
+  return factor >= MIN_FACTOR || (1 / factor >= MIN_FACTOR && base.sampleMs >= SLOW_CALL_MS);
 }
 
 /**
@@ -22,15 +21,18 @@ export function isLopsided({ base, head }: BenchmarkPair): boolean {
  */
 export async function playLopsidedRound(pair: BenchmarkPair, surroundings: Surroundings): Promise<Pair> {
   const { projects, callsOthers } = pair;
-  const times: Record<Side, number> = { base: 0, head: 0 };
-  for (const side of surroundings.random.shuffle(SIDES)) {
+  const { random, spareCore } = surroundings;
+  const measure = async (side: Side, core: number | undefined): Promise<number> => {
     await using cleanup = new AsyncDisposableStack();
-    const process = new BenchmarkProcess({ ...surroundings, side, folder: projects[side], checkout: projects.checkout });
+    const process = new BenchmarkProcess({ ...surroundings, side, core, folder: projects[side], checkout: projects.checkout });
     cleanup.defer(() => process.close());
-    const { file, name = pair.name, calls, sampleMs } = pair[side];
+    const { file, name = pair.name, calls, sampleMs, injected } = pair[side];
     await process.ask({ do: 'prepare', file, name, callsOthers }, 'prepared');
     if (sampleMs < SLOW_CALL_MS) await process.ask({ do: 'warm', calls }, 'warm');
-    times[side] = (await process.ask({ do: 'sample', calls }, 'sampled')).sample.nanoseconds;
-  }
-  return times;
+    return (await process.ask({ do: 'sample', calls, ...(injected && { injected }) }, 'sampled')).sample.nanoseconds;
+  };
+  // Each side gets each core by chance, so that a busy core cannot always slow down HEAD.
+  const [baseCore, headCore] = random.shuffle([surroundings.core, spareCore ?? surroundings.core]);
+  const [base, head] = await both(measure('base', baseCore), () => measure('head', headCore), spareCore !== undefined);
+  return { base, head };
 }
