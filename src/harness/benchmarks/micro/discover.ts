@@ -38,7 +38,7 @@ export async function suiteFiles(project: string, patterns: readonly string[] | 
 }
 
 function usesRunner({ is, text }: FileKind): boolean {
-  return is === 'script' || (is === 'vitest' && /\bbench\s*[(.]/.test(text));
+  return is === 'script' || (is === 'vitest' && /(?<![\w.])bench\s*[(.]/.test(text));
 }
 
 async function modulesOf(project: string, patterns: readonly string[], skipped: ReadonlySet<string>): Promise<string[]> {

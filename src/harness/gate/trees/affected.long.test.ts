@@ -218,3 +218,19 @@ test('a trial run that never ends is stopped, and it and the later ones count as
   expect([files, ranked]).toEqual([[], []]);
   expect(notes).toEqual([expect.stringContaining('bench/a.js and all later files are measured')]);
 });
+
+test("vitest may load files natively, and the thread of a loader is no benchmark's helper", { timeout: 180_000 }, async () => {
+  const library = (version: number) => ({ 'lib.js': `export const same = () => 0; export const changed = () => ${version};` });
+  const bench = (name: string) => `import { test } from 'vitest'; import { ${name} } from '../lib.js';
+    test('t', ({ bench }) => bench('b', ${name}).run());`;
+  const common = {
+    'vitest.config.js': `export default { test: {
+      execArgv: ['--import', './loader.js'], experimental: { viteModuleRunner: false, nodeLoader: false } } };`,
+    'loader.js': `import { registerHooks } from 'node:module'; import { Worker } from 'node:worker_threads';
+      registerHooks({ load: (url, context, next) => (url.endsWith('lib.js') && new Worker('', { eval: true }), next(url, context)) });`,
+    'bench/a.bench.js': bench('changed'),
+    'bench/b.bench.js': bench('same'),
+  };
+  const { files, notes } = await unaffected(common, library(1), library(2), 't > b');
+  expect([files, notes]).toEqual([['bench/b.bench.js'], ['bench/a.bench.js is measured, because it uses changed (lib.js).']]);
+});

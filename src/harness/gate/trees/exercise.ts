@@ -9,6 +9,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { type Batch, batchOf, calibrate } from '../../benchmarks/micro/batch.ts';
 import { type BenchmarkFile, runFile } from '../../benchmarks/micro/load.ts';
+import { isLoadingModule } from '../../benchmarks/micro/runners/module-hooks.ts';
 import { andThen, NO_BENCHMARK, type Started } from '../../benchmarks/micro/runners/offers.ts';
 import { getReady } from '../../benchmarks/micro/ready-benchmark.ts';
 import { checkSizes, startState } from '../../benchmarks/micro/sized/ready-state.ts';
@@ -110,8 +111,9 @@ async function timeFastestCall(call: Batch, calls: number, clock: Pick<Clock, 'n
 /** Returns a function that says whether a thread or a child process has been started so far. Its results may still be in use. */
 function watchHelpers(): () => boolean {
   let hasStarted = false;
-  const note = (): void => void (hasStarted = true);
-  process.on('worker', note);
+  // The thread of a compiler such as esbuild runs none of the project's code.
+  const note = (): void => void (hasStarted ||= !isLoadingModule());
+  subscribe('worker_threads', note);
   subscribe('child_process', note);
   // Programs that run synchronously are not announced.
   const programs = process.getBuiltinModule('node:child_process') as unknown as Record<string, () => unknown>;

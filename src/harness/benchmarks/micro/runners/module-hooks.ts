@@ -45,6 +45,8 @@ export interface ProjectPlace {
   readonly forbidden?: string | undefined;
   /** Folder of a vitest that runs in this process and measures with a `Bench` of its tinybench. */
   readonly vitest?: string | undefined;
+  /** Whether this process is a worker of the project's vitest. */
+  readonly isWorker?: boolean;
   /** Export conditions to use in addition to Node's own. */
   readonly conditions?: readonly string[] | undefined;
 }
@@ -68,7 +70,8 @@ export function hookModules(next: ProjectPlace): void {
         return nextResolve(specifier, context);
       const isRunner = specifier === 'vitest' || SCRIPT_RUNNERS.has(specifier);
       if (isRunner) offers.runners.add(specifier);
-      if (specifier === 'vitest') return ours(WITHOUT_VITEST);
+      // With `viteModuleRunner: false`, Node itself loads the files that vitest runs.
+      if (specifier === 'vitest') return place?.isWorker === true ? nextResolve(specifier, context) : ours(WITHOUT_VITEST);
       let found: ResolveFnOutput;
       try {
         found = nextResolve(specifier, context);
@@ -84,12 +87,33 @@ export function hookModules(next: ProjectPlace): void {
     },
     load(url, context, nextLoad) {
       const [, kind, encoded] = WRAPPED.exec(url) ?? [];
-      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return withRowRecorder(url, nextLoad(url, context));
+      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS))
+        return withRowRecorder(
+          url,
+          whileLoading(() => nextLoad(url, context)),
+        );
       const real = JSON.stringify(decodeURIComponent(encoded));
       const source = `import * as real from ${real};\nexport * from ${real};\n${WRAPPERS[kind as keyof typeof WRAPPERS]}\n`;
       return { format: 'module', source, shortCircuit: true };
     },
   });
+}
+
+let isLoading = false;
+
+/** Whether a loader is reading or compiling a module now. No code of that module runs meanwhile. */
+export function isLoadingModule(): boolean {
+  return isLoading;
+}
+
+function whileLoading(load: () => LoadFnOutput): LoadFnOutput {
+  const wasLoading = isLoading;
+  isLoading = true;
+  try {
+    return load();
+  } finally {
+    isLoading = wasLoading;
+  }
 }
 
 function withRowRecorder(url: string, loaded: LoadFnOutput): LoadFnOutput {

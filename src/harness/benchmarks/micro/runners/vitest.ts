@@ -70,7 +70,7 @@ async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'for
   process.chdir(root);
   Object.assign(process.env, fork.env);
   const conditions = await applyFlags(fork.flags, root);
-  hookModules({ root: project, forbidden, conditions, vitest: vitest.major >= 5 ? vitest.folder : undefined });
+  hookModules({ root: project, forbidden, conditions, isWorker: true, vitest: vitest.major >= 5 ? vitest.folder : undefined });
   const post = (message: unknown) => (send(socket, { do: 'relay', message }), true);
   if (fork.entry === undefined) {
     const { init, runBaseTests, setupEnvironment } = (await import(entryOf(vitest, './worker'))) as WorkerModule;
