@@ -78,7 +78,7 @@ after 10, 20 and 30 rounds, or after 4 if the times differ by more than a factor
   undecided  none of the above
 
 A benchmark is not affected, and is not measured, if it uses no function, constant, package or data that differs between the commits.
---all, --inject and --base HEAD measure everything.
+A benchmark that looks slower gets its rounds first, and the first confirmed regression ends the measuring. --all, --inject and --base HEAD measure everything.
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
 

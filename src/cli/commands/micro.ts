@@ -25,7 +25,7 @@ const OPTIONS = {
 export const micro: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   notes: `PATTERN selects the benchmarks whose 'suite/name' contains it. The command searches the current project for files that export a suite, and
-files that use vitest's bench() or tinybench.
+files that use vitest's bench(), tinybench, mitata or Benchmark.js.
 
 Examples:
   windtunnel micro

@@ -36,7 +36,7 @@ export const GATE_OPTIONS = {
     multiple: true,
     defaultText: 'all',
   },
-  all: { description: 'also measure the benchmarks and compose files that use no changed file, and so are not affected' },
+  all: { description: 'also measure the benchmarks and compose files that are not affected, and go on after a regression' },
   benchmarks: {
     ...BENCHMARKS_OPTION,
     description: `${BENCHMARKS_OPTION.description}; 'off': none`,
@@ -48,7 +48,8 @@ export const GATE_OPTIONS = {
   },
   'cpu-profile': {
     aliases: ['profile'],
-    description: 'profile the benchmarks and services that got slower, and name the functions that take more time',
+    description:
+      'profile all benchmarks and services that got slower, and save the profiles; without it, only three benchmarks are profiled',
   },
   instructions: {
     description:
@@ -85,7 +86,7 @@ export const GATE_OPTIONS = {
   'counts-only': { description: 'compare only the counts of single requests and the costs of a cluster, and no times' },
   budget: {
     placeholder: 'DURATION',
-    description: 'time limit for measuring, without the set-up; the gate ends earlier when everything is decided',
+    description: 'time limit for trial runs and measuring, without the set-up; the gate ends earlier when its verdict is certain',
     defaultText: 'as long as the measurements need, at least 10m; with --validate 10m, unless it counts instructions',
   },
   format: {

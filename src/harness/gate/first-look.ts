@@ -12,8 +12,8 @@ import { compareTrackedFiles } from './trees/tracked-files.ts';
 /** Fewer files are listed and tried in about a minute. */
 const MIN_FILES = 30;
 
-/** Enough for the trial runs of a few files, and for the thirty rounds that confirm a small slowdown. */
-const MAX_LOOK_MS = 90_000;
+/** Enough for a few files on a busy machine. A look usually ends much earlier, when all its benchmarks have a verdict. */
+const MAX_LOOK_MS = 300_000;
 
 /** Share of --budget that the first look may take. */
 const LOOK_SHARE = 0.5;

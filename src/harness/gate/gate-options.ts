@@ -69,7 +69,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly profile: boolean;
   /** Whether synchronous benchmarks are judged by their instructions instead of their times. */
   readonly instructions?: boolean | undefined;
-  /** Whether to measure also the benchmarks that use no changed file. */
+  /** Whether to measure also the benchmarks that use no changed file, and to go on after a regression. */
   readonly all?: boolean | undefined;
   /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;

@@ -264,7 +264,11 @@ export const gateSchema = z.strictObject({
   head: tree,
   seed: z.int().min(0),
   budgetSeconds: z.number().positive(),
-  setUpSeconds: z.number().min(0).optional().describe('Time before the first round, which does not count against the budget'),
+  setUpSeconds: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('Time of the set-up, which does not count against the budget. The trial runs of benchmarks are no part of it'),
   pinnedTo: z.array(z.int().min(0)).describe('The cores that rounds took turns on; empty where nothing can be pinned'),
   injected: z
     .strictObject({ kind: z.string(), share: z.number().positive() })
@@ -288,7 +292,10 @@ export const gateSchema = z.strictObject({
   subjects: z.array(subject),
   counts: z.array(countComparison).describe('Deterministic, compared exactly or within their tolerance'),
   untimed: z.array(z.string()).optional().describe('Benchmarks that were not timed because of --timed'),
-  unreached: z.array(z.string()).optional().describe('Changed functions that no timed or sized benchmark was seen to run'),
+  unreached: z
+    .array(z.string())
+    .optional()
+    .describe('Changed functions and branches that no timed or sized benchmark was seen to run'),
   added: z.array(z.string()).describe('In HEAD only'),
   removed: z.array(z.string()).describe('In BASE only'),
   broken: z.array(brokenSuite).describe('Files of benchmarks that cannot be loaded or prepared'),

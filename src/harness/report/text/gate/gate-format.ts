@@ -276,7 +276,7 @@ export function methodText(gate: Gate, isBrief = false): string {
 function describeBudget(gate: Gate): string {
   const used = `Measuring took ${formatDuration(measuringMs(gate))} of a budget of ${formatDuration(gate.budgetSeconds * 1_000)}.`;
   if (gate.setUpSeconds === undefined) return used;
-  return `${used} The ${formatDuration(gate.setUpSeconds * 1_000)} before the first round do not count against it.`;
+  return `${used} The ${formatDuration(gate.setUpSeconds * 1_000)} of set-up do not count against it.`;
 }
 
 const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
