@@ -3,7 +3,7 @@
 import { dirname, join } from 'node:path';
 import { writeGate } from '../../harness/gate/gate-files.ts';
 import { withSaveFailure } from '../../harness/gate/gate-verdict.ts';
-import type { GateOutcome } from '../../harness/gate/gate.ts';
+import type { GateOutcome } from '../../harness/gate/prepared-gate.ts';
 import { renderAnnotations } from '../../harness/report/formats/gate-annotations.ts';
 import { renderGateJunit } from '../../harness/report/formats/gate-junit.ts';
 import { renderGatePage } from '../../harness/report/page/gate-page.ts';

@@ -4,7 +4,7 @@
 import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { suiteFiles } from '../benchmarks/micro/discover.ts';
-import type { GateOutcome, PreparedGate } from './gate.ts';
+import type { GateOutcome, PreparedGate } from './prepared-gate.ts';
 import { findLikelyFiles } from './subjects/benchmarks/likely-files.ts';
 import { measuresAll } from './subjects/subject-group.ts';
 import { compareTrackedFiles } from './trees/tracked-files.ts';

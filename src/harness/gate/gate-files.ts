@@ -10,7 +10,7 @@ import { createResultFolder } from '../result/storage/files.ts';
 import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/documents/gate.ts';
 import { layOut } from '../result/storage/layout.ts';
 import { writeWhole } from '../result/storage/whole-file.ts';
-import type { GateOutcome } from './gate.ts';
+import type { GateOutcome } from './prepared-gate.ts';
 
 /** Writes each file atomically. The id of the returned gate is the name of its folder. */
 export async function writeGate(

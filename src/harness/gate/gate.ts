@@ -20,6 +20,7 @@ import { selectEntries } from './lists/entries-in-force.ts';
 import type { GateLists } from './lists/listed-ids.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
+import type { GateOutcome, PreparedGate } from './prepared-gate.ts';
 import { pinnableCores } from './subjects/cores.ts';
 import { subjectsOf } from '../compare/rounds/judge-series.ts';
 import { playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
@@ -52,11 +53,6 @@ export function budgetFor(costs: readonly SubjectGroup['cost'][]): number {
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
   const assumedMs = (rounds * sum(costs, ({ roundMs = 0 }) => roundMs)) / (1 - RERUN_SHARE);
   return Math.max(MIN_BUDGET_MS, assumedMs) + sum(costs, ({ totalMs = 0, spentMs = 0 }) => totalMs + spentMs);
-}
-
-export interface GateOutcome {
-  readonly gate: Gate;
-  readonly profiles: ReadonlyMap<string, string | Uint8Array>;
 }
 
 /**
@@ -148,16 +144,6 @@ async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableSta
     if (options.signal.aborted || wasStepRepeated) return false;
     return outcome.status === 'rejected' || outcome.value.gate.exit.code !== EXIT.passed;
   });
-}
-
-/** Everything that a gate has read from the repository and from the machine. */
-export interface PreparedGate extends Omit<GateContext, 'random' | 'profiles'> {
-  readonly lists: GateLists;
-  readonly lapsed: NonNullable<Gate['lapsed']>;
-  readonly warnings?: readonly string[];
-  readonly environment: Gate['environment'];
-  readonly startMs: number;
-  readonly startedWallMs: number;
 }
 
 /** Measures and judges two trees that are ready. Rejects like `runGate`, and with the signal's reason before the first round. */

@@ -4,7 +4,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
-import { isThenable } from './runners/offers.ts';
+import { isThenable } from './thenable.ts';
 
 /**
  * Target duration of a sample. It is long enough that reading the clock (about 50 ns) and a timer interrupt (a few us) do not

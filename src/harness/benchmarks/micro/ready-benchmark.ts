@@ -3,7 +3,7 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
-import { isThenable } from './runners/offers.ts';
+import { isThenable } from './thenable.ts';
 
 export interface SelfTimed {
   /**

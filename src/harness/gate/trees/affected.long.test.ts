@@ -216,7 +216,7 @@ test('a trial run that never ends is stopped, and it and the later ones count as
   const common = { 'bench/a.js': suite('operation() { for (;;); }'), 'bench/b.js': suite('operation() {}') };
   const { files, notes, ranked } = await unaffected(common, { 'a.md': '1' }, { 'a.md': '2' }, 'a', 1_000);
   expect([files, ranked]).toEqual([[], []]);
-  expect(notes).toEqual([expect.stringContaining('bench/a.js and all later files are measured')]);
+  expect(notes).toEqual([expect.stringContaining('used up their part of the budget in bench/a.js')]);
 });
 
 test("vitest may load files natively, and the thread of a loader is no benchmark's helper", { timeout: 180_000 }, async () => {

@@ -27,7 +27,7 @@ export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> 
   readonly trees: Readonly<Record<Side, Pick<Tree, 'folder' | 'project'>>> & { readonly checkout?: string };
   /** Whether trial runs are short. They may then miss what a benchmark does rarely. */
   readonly isBrief?: boolean;
-  /** Time for all trial runs. Benchmarks that have had none by then count as affected. Default: no limit. */
+  /** Limit on `ChangeEffects.spentMs`. Benchmarks that have had no trial run by then count as affected. Default: no limit. */
   readonly limitMs?: number | undefined;
   readonly onStep: (step: string) => void;
   /** Receives the reason why a file's benchmarks are measured. */
@@ -47,6 +47,8 @@ export interface ChangeEffects {
   readonly ranked: ReadonlySet<string>;
   /** HEAD's time in a trial run, divided by BASE's. That is rough, and only says where to look first. */
   readonly ratios: ReadonlyMap<string, number>;
+  /** Time of the trial runs of files that have a benchmark to time. The budget is not for sized benchmarks. */
+  readonly spentMs: number;
   /** Changed functions and branches of HEAD that no trial run was seen to run. Empty if a benchmark had no trial run. */
   readonly unreached: readonly string[];
 }
@@ -56,6 +58,7 @@ export const UNKNOWN_EFFECTS: ChangeEffects = {
   reached: new Map(),
   ranked: new Set(),
   ratios: new Map(),
+  spentMs: 0,
   unreached: [],
 };
 
@@ -72,6 +75,8 @@ interface Findings {
   readonly read: Set<string>;
   /** Changed modules whose functions may have run unseen. */
   readonly opaque: Set<string>;
+  /** See `ChangeEffects`. */
+  spentMs: number;
 }
 
 /**
@@ -79,9 +84,7 @@ interface Findings {
  * @throws the signal's reason
  */
 export async function findEffects(all: readonly CommonBenchmark[], options: AffectedOptions): Promise<ChangeEffects> {
-  const { trees, clock, signal, limitMs, onStep, onNote } = options;
-  using deadline = makeDeadline(clock, limitMs, signal);
-  const limited = { ...options, signal: deadline.signal };
+  const { trees, signal, onStep, onNote } = options;
   let left = all.filter(({ files, names }) => files.base === files.head && names?.base === names?.head);
   const [seen, equal] = [new Set<string>(), new Set<string>()];
   const findings: Findings = {
@@ -92,6 +95,7 @@ export async function findEffects(all: readonly CommonBenchmark[], options: Affe
     hot: new Set(),
     read: new Set(),
     opaque: new Set(),
+    spentMs: 0,
   };
   let sources: readonly ChangedPath[] = [];
   try {
@@ -109,19 +113,15 @@ export async function findEffects(all: readonly CommonBenchmark[], options: Affe
       left = [];
       for (const [at, [file, benchmarks]] of [...files].entries()) {
         onStep(`checking whether ${file} is affected, ${at + 1} of ${files.size}`);
-        left.push(...(await unaffectedIn(file, benchmarks, changed, findings, limited)).filter(({ edited }) => !edited));
-        signal.throwIfAborted();
-        if (!deadline.signal.aborted) continue;
-        onNote?.(`${file} and all later files are measured, because the trial runs have used up their part of the budget.`);
-        break;
+        left.push(...(await tryInTime(file, benchmarks, changed, findings, options)).filter(({ edited }) => !edited));
       }
     }
     if (left.length > 0 && left.length === all.length)
       options.onUnread?.(sources.map(({ path }) => path).filter((path) => !findings.read.has(path)));
     const isComplete = all.every(({ id }) => findings.reached.has(id));
-    const { reached, ratios, unseen, hot } = findings;
+    const { reached, ratios, unseen, hot, spentMs } = findings;
     const ranked = new Set([...unseen].filter(([, paths]) => paths.every((path) => hot.has(path))).map(([id]) => id));
-    return { unaffected: left, reached, ranked, ratios, unreached: isComplete ? listUnreached(sources, findings) : [] };
+    return { unaffected: left, reached, ranked, ratios, spentMs, unreached: isComplete ? listUnreached(sources, findings) : [] };
   } catch (error) {
     signal.throwIfAborted();
     onNote?.(`All benchmarks are measured, because ${errorMessage(error)}.`);
@@ -163,6 +163,28 @@ const NO_SOURCE =
 
 function isSourceFile({ path, base, head }: ChangedPath): boolean {
   return [base, head].some((stats) => stats?.isDirectory() === false) && !NO_SOURCE.test(path);
+}
+
+/** Like `unaffectedIn`, within the time that is left. @throws the signal's reason */
+async function tryInTime(
+  file: string,
+  benchmarks: readonly CommonBenchmark[],
+  changed: readonly ChangedPath[],
+  findings: Findings,
+  options: AffectedOptions,
+): Promise<CommonBenchmark[]> {
+  const { clock, signal, limitMs = Infinity, onNote } = options;
+  const isTimed = benchmarks.some(({ isSized }) => isSized !== true);
+  const leftMs = isTimed ? limitMs - findings.spentMs : Infinity;
+  if (leftMs <= 0) return [];
+  const startMs = clock.now();
+  using deadline = makeDeadline(clock, leftMs === Infinity ? undefined : leftMs, signal);
+  const unaffected = await unaffectedIn(file, benchmarks, changed, findings, { ...options, signal: deadline.signal });
+  signal.throwIfAborted();
+  if (isTimed) findings.spentMs += Math.max(clock.now() - startMs, deadline.signal.aborted ? leftMs : 0);
+  if (isTimed && findings.spentMs >= limitMs)
+    onNote?.(`The trial runs have used up their part of the budget in ${file}, so the benchmarks without one are measured.`);
+  return unaffected;
 }
 
 async function unaffectedIn(

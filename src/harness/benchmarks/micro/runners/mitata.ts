@@ -2,7 +2,8 @@
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
-import { isThenable, type Offer, offers, type Started } from './offers.ts';
+import { isThenable } from '../thenable.ts';
+import { type Offer, offers, type Started } from './offers.ts';
 
 type Work = (...values: unknown[]) => unknown;
 type Arguments = Readonly<Record<string, unknown>>;

@@ -94,7 +94,3 @@ export async function andThen<T>(work: Promise<T>, end: () => Promise<void>): Pr
     await end();
   }
 }
-
-export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && typeof (value as PromiseLike<unknown>).then === 'function';
-}

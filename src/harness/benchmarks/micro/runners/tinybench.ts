@@ -3,8 +3,9 @@
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
+import { isThenable } from '../thenable.ts';
 import { pathOf } from './describe-tree.ts';
-import { andThen, type Declared, isThenable, NO_BENCHMARK, type Offer, offers, type Started } from './offers.ts';
+import { andThen, type Declared, NO_BENCHMARK, type Offer, offers, type Started } from './offers.ts';
 
 type Mode = 'warmup' | 'run';
 type Hook = (this: Task, mode: Mode) => unknown;

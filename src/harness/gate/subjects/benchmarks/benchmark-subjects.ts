@@ -82,11 +82,9 @@ async function prepareBenchmarks(
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const isBrief = context.timed?.includes(AUTO) === true;
   const limitMs = context.budgetMs && TRIAL_SHARE * context.budgetMs;
-  const trialStartMs = context.clock.now();
   const effects = measuresAll(context)
     ? UNKNOWN_EFFECTS
     : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
-  const spentMs = context.clock.now() - trialStartMs;
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
   const fails = (subject: GateSubject): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
@@ -97,7 +95,7 @@ async function prepareBenchmarks(
   const hasWorsened = isQuick && sized.some(fails);
   if (hasWorsened) context.onNote?.('A sized benchmark fails the gate, so the benchmarks of --timed are not timed.');
   const wanted = hasWorsened ? [] : affected.filter(({ isSized }) => !isSized);
-  const chosen = await fitToBudget(wanted, effects, spentMs, context);
+  const chosen = await fitToBudget(wanted, effects, context);
   const untimed = timeable.filter((each) => !chosen.includes(each) && !unaffected.includes(each)).map(({ id }) => id);
   // A function may belong to a benchmark that the flags leave out.
   const isWhole = (context.filter ?? context.shard) === undefined && timeable.every((each) => candidates.includes(each));
@@ -114,7 +112,7 @@ async function prepareBenchmarks(
   return {
     experiments,
     unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
-    cost: { roundMs: experiments.length * ROUND_MS, spentMs },
+    cost: { roundMs: experiments.length * ROUND_MS, spentMs: effects.spentMs },
     count: async (budgetMs) => [
       ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
       ...sized,
@@ -141,11 +139,10 @@ async function prepareBenchmarks(
 async function fitToBudget(
   wanted: BenchmarkList['both'],
   effects: ChangeEffects,
-  spentMs: number,
   { timed, budgetMs }: GateContext,
 ): Promise<BenchmarkList['both']> {
   if (timed?.includes(AUTO) !== true || budgetMs === undefined || wanted.length <= 1) return wanted;
-  return chooseTimed(wanted, effects, timed, (budgetMs - spentMs) * (await measureFreeCores()));
+  return chooseTimed(wanted, effects, timed, (budgetMs - effects.spentMs) * (await measureFreeCores()));
 }
 
 function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
