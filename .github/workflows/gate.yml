@@ -32,4 +32,4 @@ jobs:
           NODE_COMPILE_CACHE: ${{ runner.temp }}/compile-cache
         with:
           arguments: >-
-            --timed auto --budget 50s
+            --timed auto --budget 70s

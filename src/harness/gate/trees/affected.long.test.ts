@@ -160,7 +160,7 @@ test('a function that runs only now and then affects its benchmark, and is named
         let rows = 0;
         const shrink = () => compact();
         export function append() { if (++rows === -1) shrink(); }
-        export const later = () => clearTimeout(setTimeout(flush, 60_000));
+        export const later = () => [].forEach(flush);
         export const plain = () => rows;`,
       'bench/append.js': suite('operation: append', head),
       'bench/later.js': suite('operation: later', head),
