@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
+import { runGate } from '../../harness/gate/gate.ts';
+import type { GateOutcome } from '../../harness/gate/prepared-gate.ts';
 import type { GateProgress } from '../../harness/compare/rounds/play-rounds.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
@@ -78,7 +79,7 @@ after 10, 20 and 30 rounds, or after 4 if the times differ by more than a factor
   undecided  none of the above
 
 A benchmark is not affected, and is not measured, if it uses no function, constant, package or data that differs between the commits.
---all, --inject and --base HEAD measure everything.
+A benchmark that looks slower gets its rounds first, and the first confirmed regression ends the measuring. --all, --inject and --base HEAD measure everything.
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
 

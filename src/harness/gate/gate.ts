@@ -11,24 +11,33 @@ import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { type Acceptance, type Gate, GATE_VERSION, type GateSubject } from '../result/documents/gate.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
+import { judgeLikelyFirst } from './first-look.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
-import { concludeGate, findOpenFigures, type GateRules, hasFailed } from './gate-verdict.ts';
+import { concludeGate, findOpenFigures, type GateRules, hasFailed, hasRegression } from './gate-verdict.ts';
 import { accept, readAccepted } from './lists/accepted.ts';
 import { selectEntries } from './lists/entries-in-force.ts';
 import type { GateLists } from './lists/listed-ids.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
+import type { GateOutcome, PreparedGate } from './prepared-gate.ts';
 import { pinnableCores } from './subjects/cores.ts';
 import { subjectsOf } from '../compare/rounds/judge-series.ts';
-import { isPrimary, playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
+import { playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
+import { isPrimary } from '../compare/rounds/round-needs.ts';
 import { BenchmarkProcessError } from './subjects/benchmarks/benchmark-process.ts';
 import { listBenchmarkSubjects } from './subjects/benchmarks/benchmark-subjects.ts';
 import { noBenchmarkText, requireBenchmarkFiles } from './subjects/benchmarks/missing-benchmarks.ts';
 import { readRenamings } from './subjects/benchmarks/pairing.ts';
 import { listCommandSubjects } from './subjects/commands/command-subjects.ts';
 import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts';
-import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
+import {
+  type GateContext,
+  measuresAll,
+  type SubjectGroup,
+  type SubjectKind,
+  type SubjectListing,
+} from './subjects/subject-group.ts';
 import { mayLackBase } from './trees/base-entry.ts';
 import { findCommits } from './trees/commits.ts';
 import { withCopyIfNeeded } from '../systems/sandbox/copy-needs.ts';
@@ -43,12 +52,7 @@ const MIN_BUDGET_MS = 600_000;
 export function budgetFor(costs: readonly SubjectGroup['cost'][]): number {
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
   const assumedMs = (rounds * sum(costs, ({ roundMs = 0 }) => roundMs)) / (1 - RERUN_SHARE);
-  return Math.max(MIN_BUDGET_MS, assumedMs) + sum(costs, ({ totalMs = 0 }) => totalMs);
-}
-
-export interface GateOutcome {
-  readonly gate: Gate;
-  readonly profiles: ReadonlyMap<string, string | Uint8Array>;
+  return Math.max(MIN_BUDGET_MS, assumedMs) + sum(costs, ({ totalMs = 0, spentMs = 0 }) => totalMs + spentMs);
 }
 
 /**
@@ -133,23 +137,13 @@ async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableSta
   const judge = async (): Promise<GateOutcome> => {
     await systems?.disposeAsync();
     systems = cleanup.use(new AsyncDisposableStack());
-    return judgeTrees({ ...options, ...found, cleanup: systems, onStep });
+    return judgeLikelyFirst({ ...options, ...found, cleanup: systems, onStep }, judgeTrees);
   };
   // An application may meet the limits of an overlay only at a request.
   return withCopyIfNeeded(judge, (outcome, wasStepRepeated) => {
     if (options.signal.aborted || wasStepRepeated) return false;
     return outcome.status === 'rejected' || outcome.value.gate.exit.code !== EXIT.passed;
   });
-}
-
-/** Everything that a gate has read from the repository and from the machine. */
-export interface PreparedGate extends Omit<GateContext, 'random' | 'profiles'> {
-  readonly lists: GateLists;
-  readonly lapsed: NonNullable<Gate['lapsed']>;
-  readonly warnings?: readonly string[];
-  readonly environment: Gate['environment'];
-  readonly startMs: number;
-  readonly startedWallMs: number;
 }
 
 /** Measures and judges two trees that are ready. Rejects like `runGate`, and with the signal's reason before the first round. */
@@ -164,12 +158,13 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   const groups: SubjectGroup[] = [];
   for (const listing of listings) groups.push(await listing.prepare());
   const budgetMs = options.budgetMs ?? budgetFor(groups.map(({ cost }) => cost));
-  const setUpSeconds = (clock.now() - startMs) / 1_000;
+  const spentMs = sum(groups, ({ cost }) => cost.spentMs ?? 0);
+  const setUpSeconds = (clock.now() - startMs - spentMs) / 1_000;
   const rules = { acceptances, gaps, minChange: options.minChange, strict: options.strict };
   const planned = groups
     .flatMap(({ experiments }) => experiments)
     .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
-  const measured = await measure(groups, rules, budgetMs, context);
+  const measured = await measure(groups, rules, budgetMs - spentMs, context);
   const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
   const result: Omit<Gate, 'exit'> = {
     ...describeHeading(prepared, environment),
@@ -231,6 +226,7 @@ async function measure(
     ...context,
     budgetMs: endMs - clock.now(),
     findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules),
+    isDecided: (soFar) => !measuresAll(context) && hasRegression(subjectsOf(soFar, 'the budget'), rules),
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   if (!signal.aborted && !hasFailed([...counted, ...judged], rules))

@@ -1,7 +1,9 @@
 // Prepares a benchmark for measuring: validates it, runs its set-up and detects whether it is asynchronous.
 
+import { systemClock } from '../../../runtime/clock.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
+import { isThenable } from './thenable.ts';
 
 export interface SelfTimed {
   /**
@@ -12,12 +14,14 @@ export interface SelfTimed {
 }
 
 export interface ReadyBenchmark extends SelfTimed {
+  /** The declared kind, or that of the first call. Later calls of a 'sync' operation may still return promises. */
   readonly kind: 'sync' | 'async';
   readonly operation: () => unknown;
   readonly operationsPerCall: number;
   readonly count: (() => Counts | Promise<Counts>) | undefined;
   /** Whether the benchmark runs a command, so that child processes do the measured work. */
   readonly isProcess: boolean;
+  readonly firstCallMs: number;
 }
 
 const OUTPUT_TAIL_LENGTH = 2_000;
@@ -38,8 +42,9 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     throw new TypeError(`a benchmark of the kind '${benchmark.kind}' has no operation to time`);
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
+    const startMs = systemClock.now();
     await refuseRunner(benchmark);
-    return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
+    return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true, firstCallMs: systemClock.now() - startMs };
   }
   const { operation, operationsPerCall = 1, setUp } = benchmark;
   if ('sizes' in benchmark && typeof operation !== 'function')
@@ -50,11 +55,12 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
   await setUp?.();
   const { timeCalls } = benchmark;
   if (timeCalls !== undefined) {
-    await timeCalls(1);
-    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, timeCalls };
+    const firstCallMs = await timeCalls(1);
+    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, firstCallMs, timeCalls };
   }
+  const startMs = systemClock.now();
   const result = operation();
-  const isPromise = typeof (result as PromiseLike<unknown> | undefined)?.then === 'function';
+  const isPromise = isThenable(result);
   if (benchmark.kind === 'sync' && isPromise) {
     // Handle a rejection here, or it would be unhandled and end the process.
     await Promise.resolve(result).catch(() => undefined);
@@ -63,7 +69,8 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     );
   }
   await result;
-  return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };
+  const kind = benchmark.kind ?? (isPromise ? 'async' : 'sync');
+  return { kind, operation, operationsPerCall, count, isProcess: false, firstCallMs: systemClock.now() - startMs };
 }
 
 /** Runs the command once. @throws Error if it fails, or is itself a benchmark runner */

@@ -9,7 +9,7 @@ import { setImmediate } from 'node:timers';
 import { known } from '../../../../runtime/assert.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
-import { batchOf, primeLoops } from '../batch.ts';
+import { batchOf, countAwaited, primeLoops } from '../batch.ts';
 import { loadBenchmark } from '../load.ts';
 import type { ReadyBenchmark } from '../ready-benchmark.ts';
 import { ANSWER_FILE, type CountAnswer, type CountJob, DUMP_FILE, VGDB_PREFIX } from './protocol.ts';
@@ -86,12 +86,13 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
     const made = Math.ceil(wanted);
     return (instructionsOf(batchOf(benchmark, made)) * wanted) / made;
   });
+  if (countAwaited() > 0) return { is: 'asynchronous' };
   return { is: 'counted', perOperation: perCall / benchmark.operationsPerCall, isSteady };
 }
 
 async function answer(): Promise<CountAnswer> {
   primeLoops();
-  const loaded = await loadBenchmark(job.project, job.file, job.name, job.checkout);
+  const loaded = await loadBenchmark({ project: job.project, file: job.file, forbidden: job.checkout }, job.name);
   if (loaded === undefined)
     throw new Error(
       `${job.file} did not define the benchmark '${job.name}' when it was loaded again: define the same benchmarks on every load`,

@@ -1,14 +1,17 @@
-// Module hooks that replace imports of vitest, tinybench and mitata with wrappers (see offers.ts), and refuse modules from
+// Module hooks that replace imports of vitest, tinybench, mitata and Benchmark.js with wrappers (see offers.ts), and refuse modules from
 // outside the commit.
 
 import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { sourceUrl } from '../../../../runtime/package-files.ts';
+import { SCRIPT_RUNNERS } from '../file-kind.ts';
+import { isOfCheckout } from './foreign-modules.ts';
 import { offers } from './offers.ts';
 
 const TINYBENCH = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/tinybench.ts').href);
 const MITATA = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/mitata.ts').href);
+const BENCHMARK_JS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/benchmark-js.ts').href);
 const VITEST = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/vitest.ts').href);
 const TABLE_ROWS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/table-rows.ts').href);
 const WITHOUT_VITEST = sourceUrl('harness/benchmarks/micro/runners/without-vitest.ts').href;
@@ -23,6 +26,10 @@ import { tasksOfCurrentTest } from ${VITEST};
 export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
   mitata: `import { offeringMitata } from ${MITATA};
 export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
+  benchmark: `import { offeringBenchmarkJs } from ${BENCHMARK_JS};
+const Benchmark = offeringBenchmarkJs(real.default);
+export const { Suite } = Benchmark;
+export { Benchmark as default, Benchmark as 'module.exports' };`,
 };
 
 /** Code appended to the vitest module that formats the titles of table rows, to record the rows. vitest has no hook for this. */
@@ -38,6 +45,8 @@ export interface ProjectPlace {
   readonly forbidden?: string | undefined;
   /** Folder of a vitest that runs in this process and measures with a `Bench` of its tinybench. */
   readonly vitest?: string | undefined;
+  /** Whether this process is a worker of the project's vitest. */
+  readonly isWorker?: boolean;
   /** Export conditions to use in addition to Node's own. */
   readonly conditions?: readonly string[] | undefined;
 }
@@ -59,9 +68,10 @@ export function hookModules(next: ProjectPlace): void {
         return wrapped('tinybench-of-vitest', nextResolve(specifier, context));
       if (!isWithin(parentURL, place?.root) || parentURL?.includes('/node_modules/') === true)
         return nextResolve(specifier, context);
-      const isRunner = specifier === 'vitest' || specifier === 'tinybench' || specifier === 'mitata';
+      const isRunner = specifier === 'vitest' || SCRIPT_RUNNERS.has(specifier);
       if (isRunner) offers.runners.add(specifier);
-      if (specifier === 'vitest') return ours(WITHOUT_VITEST);
+      // With `viteModuleRunner: false`, Node itself loads the files that vitest runs.
+      if (specifier === 'vitest') return place?.isWorker === true ? nextResolve(specifier, context) : ours(WITHOUT_VITEST);
       let found: ResolveFnOutput;
       try {
         found = nextResolve(specifier, context);
@@ -69,7 +79,7 @@ export function hookModules(next: ProjectPlace): void {
         if (specifier !== 'tinybench') throw error;
         found = { url: import.meta.resolve('tinybench') };
       }
-      if (isRunner && offers.visit !== undefined) return wrapped(specifier === 'mitata' ? 'mitata' : 'tinybench', found);
+      if (isRunner && offers.visit !== undefined) return wrapped(specifier as keyof typeof WRAPPERS, found);
       if (!isRunner) refuseForbidden(specifier, found.url);
       // Add the import attribute for JSON, which code written for a bundler omits.
       const isJson = found.url.endsWith('.json') && context.conditions.includes('import');
@@ -77,12 +87,33 @@ export function hookModules(next: ProjectPlace): void {
     },
     load(url, context, nextLoad) {
       const [, kind, encoded] = WRAPPED.exec(url) ?? [];
-      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return withRowRecorder(url, nextLoad(url, context));
+      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS))
+        return withRowRecorder(
+          url,
+          whileLoading(() => nextLoad(url, context)),
+        );
       const real = JSON.stringify(decodeURIComponent(encoded));
       const source = `import * as real from ${real};\nexport * from ${real};\n${WRAPPERS[kind as keyof typeof WRAPPERS]}\n`;
       return { format: 'module', source, shortCircuit: true };
     },
   });
+}
+
+let isLoading = false;
+
+/** Whether a loader is reading or compiling a module now. No code of that module runs meanwhile. */
+export function isLoadingModule(): boolean {
+  return isLoading;
+}
+
+function whileLoading(load: () => LoadFnOutput): LoadFnOutput {
+  const wasLoading = isLoading;
+  isLoading = true;
+  try {
+    return load();
+  } finally {
+    isLoading = wasLoading;
+  }
 }
 
 function withRowRecorder(url: string, loaded: LoadFnOutput): LoadFnOutput {
@@ -100,7 +131,7 @@ function isWithin(url: string | undefined, folder: string | undefined): boolean 
 }
 
 function refuseForbidden(specifier: string, url: string): void {
-  if (!isWithin(url, place?.forbidden) || isWithin(url, place?.root)) return;
+  if (place === undefined || !url.startsWith('file:') || !isOfCheckout(fileURLToPath(url), place.root, place.forbidden)) return;
   throw new Error(
     `'${specifier}' is ${fileURLToPath(url)}, which belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
   );

@@ -9,13 +9,15 @@ import { EventEmitter } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { createServer, type Socket } from 'node:net';
-import { join, sep } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { peek } from '../../../../runtime/peek.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
+import { isOfCheckout } from './foreign-modules.ts';
 import { exportsPlugin } from './vitest-exports-plugin.ts';
 import { entryOf } from './vitest-project.ts';
 import { type Failure, type FromServer, receive, RUNNER, send, type ToServer, type Wanted } from './vitest-protocol.ts';
@@ -94,6 +96,11 @@ class Worker extends EventEmitter {
   }
 
   send(message: unknown): boolean {
+    // vitest stops a worker after the file's run, when its client has left. Without a reply, closing would wait for a timeout.
+    if (peek(message, '__vitest_worker_request__') === true && peek(message, 'type') === 'stop') {
+      systemClock.scheduleImmediate(() => this.emit('message', { type: 'stopped', __vitest_worker_response__: true }));
+      return true;
+    }
     const sent: unknown = this.#isJson && !Buffer.isBuffer(message) ? JSON.parse(JSON.stringify(message)) : message;
     send(this.#client, { is: 'relay', message: sent });
     return true;
@@ -155,6 +162,7 @@ async function start(): Promise<Instance> {
   const options = {
     root,
     ...(isNamed && { config: configuration }),
+    ...(configuration === undefined && root !== wanted.project && { config: false }),
     watch: false,
     run: true,
     // Disable the caches: they are in node_modules, which a measurement must leave as it is.
@@ -194,7 +202,7 @@ async function start(): Promise<Instance> {
 
 function refuseForbidden(id: string): void {
   const { project, forbidden } = wanted;
-  if (forbidden !== undefined && id.startsWith(forbidden + sep) && !id.startsWith(project + sep))
+  if (isAbsolute(id) && isOfCheckout(id, project, forbidden))
     throw new Error(
       `${id} belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
     );

@@ -26,7 +26,7 @@ export async function runWithVitest(wanted: Wanted, file: string): Promise<void>
   Object.assign(globalThis, { [Symbol.for(RUNNER)]: () => makeRunner(wanted.vitest) });
   Reflect.set(globalThis, Symbol.for(REPORT_EXPORTS), reportExports);
   const { visit } = offers;
-  offers.visit = async (offer) => visit?.(withBoundExports(offer));
+  offers.visit = async (key, offer) => visit?.(key, withBoundExports(offer));
   const inbox = new EventEmitter();
   let loaded = Promise.resolve();
   const answer = await askVitest(wanted, { do: 'run', file }, (message, socket) => {
@@ -70,7 +70,7 @@ async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'for
   process.chdir(root);
   Object.assign(process.env, fork.env);
   const conditions = await applyFlags(fork.flags, root);
-  hookModules({ root: project, forbidden, conditions, vitest: vitest.major >= 5 ? vitest.folder : undefined });
+  hookModules({ root: project, forbidden, conditions, isWorker: true, vitest: vitest.major >= 5 ? vitest.folder : undefined });
   const post = (message: unknown) => (send(socket, { do: 'relay', message }), true);
   if (fork.entry === undefined) {
     const { init, runBaseTests, setupEnvironment } = (await import(entryOf(vitest, './worker'))) as WorkerModule;

@@ -7,6 +7,9 @@ import type { SizedResult } from '../../../result/parts/sized-benchmarks.ts';
 import type { Exercised } from '../../trees/exercise.ts';
 import type { Injection } from './injection.ts';
 
+/** A call of this length is compiled while it runs, so it needs neither a warm-up nor a calibration. */
+export const SLOW_CALL_MS = 800;
+
 export type FileWork = { readonly do: 'count' } | { readonly do: 'measure-sizes'; readonly timeBudgetMs: number };
 
 export type BenchmarkCommand =
@@ -21,7 +24,7 @@ export type BenchmarkCommand =
       readonly isBrief: boolean;
     }
   /** Loads a benchmark. The reply is `missing` if the suite does not have it. */
-  | { readonly do: 'prepare'; readonly file: string; readonly name: string }
+  | { readonly do: 'prepare'; readonly file: string; readonly name: string; readonly callsOthers?: boolean | undefined }
   /** Finds the number of calls in a sample. */
   | { readonly do: 'calibrate' }
   /** Runs batches until their times are steady. Measures memory after `memoryAfter` calls. */

@@ -8,6 +8,7 @@ import { acceptCount } from '../../lists/accepted.ts';
 import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
 import { ignoreSmallChanges } from '../../lists/min-change.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
+import { makeDeadline } from '../../../compare/rounds/deadline.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { hasFailed } from '../../gate-verdict.ts';
 import { isInShard } from '../../shard.ts';
@@ -28,6 +29,9 @@ import { AUTO, checkTimed, chooseTimed, isTimedBy } from './timed-selection.ts';
  * are slower.
  */
 const ROUND_MS = 1_400;
+
+/** Share of --budget that the trial runs may take. The default budget grows by their time. */
+const TRIAL_SHARE = 0.5;
 
 export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
   const { trees, clock, signal, random, shard } = context;
@@ -77,7 +81,10 @@ async function prepareBenchmarks(
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const isBrief = context.timed?.includes(AUTO) === true;
-  const effects = measuresAll(context) ? UNKNOWN_EFFECTS : await findEffects(candidates, { ...context, isBrief, onUnread });
+  const limitMs = context.budgetMs && TRIAL_SHARE * context.budgetMs;
+  const effects = measuresAll(context)
+    ? UNKNOWN_EFFECTS
+    : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
   const fails = (subject: GateSubject): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
@@ -94,12 +101,18 @@ async function prepareBenchmarks(
   const isWhole = (context.filter ?? context.shard) === undefined && timeable.every((each) => candidates.includes(each));
   context.cleanup.use(serveVitest(context.signal));
   const experiments = chosen.map(
-    (each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }),
+    (each) =>
+      new BenchmarkExperiment(each, {
+        projects,
+        injection,
+        leastChange: leastChangeFor(each.id, thresholds),
+        trialRatio: effects.ratios.get(each.id),
+      }),
   );
   return {
     experiments,
     unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
-    cost: { roundMs: experiments.length * ROUND_MS },
+    cost: { roundMs: experiments.length * ROUND_MS, spentMs: effects.spentMs },
     count: async (budgetMs) => [
       ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
       ...sized,
@@ -110,7 +123,7 @@ async function prepareBenchmarks(
       const importShare = experiments.find(({ id }) => id === subject.id)?.importShare ?? 0;
       return { ...doubtIfDiluted(subject, importShare), ...(formerId !== undefined && { formerId }) };
     },
-    explain: async (subjects) => (context.profile ? profileSlower(subjects, experiments, context) : subjects),
+    explain: (subjects) => profileSlower(subjects, experiments, context),
     answers: () => counted.gaps,
     describe: (timed) => ({
       ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
@@ -125,11 +138,11 @@ async function prepareBenchmarks(
 /** A busy machine times fewer benchmarks with `--timed auto`, because a benchmark with few rounds would stay undecided. */
 async function fitToBudget(
   wanted: BenchmarkList['both'],
-  { reached }: ChangeEffects,
+  effects: ChangeEffects,
   { timed, budgetMs }: GateContext,
 ): Promise<BenchmarkList['both']> {
   if (timed?.includes(AUTO) !== true || budgetMs === undefined || wanted.length <= 1) return wanted;
-  return chooseTimed(wanted, reached, timed, budgetMs * (await measureFreeCores()));
+  return chooseTimed(wanted, effects, timed, (budgetMs - effects.spentMs) * (await measureFreeCores()));
 }
 
 function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
@@ -158,15 +171,23 @@ export function doubtIfDiluted(subject: GateSubject, importShare: number): GateS
   };
 }
 
+/** Without --cpu-profile, the gate profiles this many benchmarks, for this long in all. Each takes about two seconds. */
+const MAX_PROFILED = 3;
+const PROFILING_MS = 20_000;
+
 /** Profiles the benchmarks that got slower, to find the functions that take more time. */
 async function profileSlower(
   judged: readonly GateSubject[],
   benchmarks: readonly BenchmarkExperiment[],
-  { clock, signal, random, cores, profiles, onStep }: GateContext,
+  { clock, signal: interruption, random, cores, profile: isAskedFor, profiles, onStep }: GateContext,
 ): Promise<GateSubject[]> {
+  using deadline = makeDeadline(clock, isAskedFor ? undefined : PROFILING_MS, interruption);
+  const { signal } = deadline;
   const surroundings = { clock, signal, random, core: cores[0] };
   const subjects: GateSubject[] = [];
-  const slower = judged.filter(({ verdict, measure }) => verdict === 'slower' && measure === 'time');
+  const slower = judged
+    .filter(({ kind, verdict, measure }) => kind === 'microbenchmark' && verdict === 'slower' && measure === 'time')
+    .slice(0, isAskedFor ? undefined : MAX_PROFILED);
   for (const subject of judged) {
     const benchmark = slower.includes(subject) && benchmarks.find(({ id }) => id === subject.id);
     if (!benchmark || signal.aborted) {
@@ -179,7 +200,7 @@ async function profileSlower(
       .catch((error: unknown) => withoutProfile(error, signal));
     subjects.push(taken === undefined ? subject : { ...subject, grown: [...taken.grown] });
     for (const side of SIDES)
-      if (taken !== undefined)
+      if (taken !== undefined && isAskedFor)
         profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
   }
   return subjects;

@@ -5,12 +5,13 @@ import { join, sep } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
+import { kindOf } from '../../../benchmarks/micro/file-kind.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
 import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
-import type { BenchmarkReply } from './benchmark-protocol.ts';
+import { type BenchmarkReply, SLOW_CALL_MS } from './benchmark-protocol.ts';
 import type { Injection } from './injection.ts';
 import type { GatedIds } from '../../lists/listed-ids.ts';
 import { readOptionalFile } from '../../trees/manifests.ts';
@@ -193,7 +194,7 @@ function problemOf({ message }: BenchmarkProcessError, file: string, project: st
 
 export interface PreparedBenchmark {
   readonly pair: BenchmarkPair;
-  /** Whether the benchmark returns promises in BASE or in HEAD. */
+  /** Whether the benchmark returns promises in BASE or in HEAD, or is too slow to find that out and to count its instructions. */
   readonly isAsync: boolean;
   /** Estimated share of BASE's time that goes to vitest's wrappers around imports, from 0 to 1. */
   readonly importShare: number;
@@ -216,7 +217,22 @@ const ALIKE = 1.5;
  *   which must not count as an improvement
  */
 export async function prepareBenchmark(
-  { id, files, names }: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
+  benchmark: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
+  projects: Projects,
+  injection: Injection | undefined,
+  surroundings: Surroundings,
+): Promise<PreparedBenchmark> {
+  try {
+    return await preparePair({ ...benchmark, callsOthers: false }, projects, injection, surroundings);
+  } catch (error) {
+    const isSuite = kindOf(join(projects.head, benchmark.files.head)).is === 'suite';
+    if (isSuite || !(error instanceof BenchmarkProcessError)) throw error;
+    return preparePair({ ...benchmark, callsOthers: true }, projects, injection, surroundings);
+  }
+}
+
+async function preparePair(
+  { id, files, names, callsOthers }: Pick<CommonBenchmark, 'id' | 'files' | 'names'> & { readonly callsOthers: boolean },
   projects: Projects,
   injection: Injection | undefined,
   surroundings: Surroundings,
@@ -233,11 +249,14 @@ export async function prepareBenchmark(
       core: on,
     });
     cleanup.defer(() => process.close());
-    await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name }, 'prepared');
+    await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name, callsOthers }, 'prepared');
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };
   };
   const finish = async (side: Side, process: BenchmarkProcess, { calls, sampleMs }: Size) => {
-    const work = await process.ask({ do: 'check-work', calls }, 'checked-work');
+    const isSlow = sampleMs / calls >= SLOW_CALL_MS;
+    const work: Work = isSlow
+      ? { is: 'checked-work', nanoseconds: (1e6 * sampleMs) / calls, isAsync: true }
+      : await process.ask({ do: 'check-work', calls }, 'checked-work');
     const measured: BenchmarkSide = { file: files[side], name: names?.[side], calls, sampleMs };
     if (side === 'base' || injection === undefined) return { work, side: measured };
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
@@ -254,7 +273,7 @@ export async function prepareBenchmark(
   requireWork(base.work, head.work);
   const imports = await first.process.ask({ do: 'time-imports', calls: base.side.calls }, 'timed-imports');
   return {
-    pair: { projects, name, base: base.side, head: head.side },
+    pair: { projects, name, callsOthers, base: base.side, head: head.side },
     isAsync: base.work.isAsync || head.work.isAsync,
     importShare: Math.min(1, imports.nanoseconds / base.work.nanoseconds),
   };
@@ -275,7 +294,7 @@ function requireWork(base: Work, head: Work): void {
  * Runs two tasks, in parallel if `atOnce` is set. In parallel, it always waits until both have ended. If both fail, it throws the
  * error of `first`.
  */
-async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
+export async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
   return atOnce ? awaitAll([first, second()]) : [await first, await second()];
 }
 

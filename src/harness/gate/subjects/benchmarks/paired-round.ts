@@ -27,7 +27,7 @@ const MAX_TIMES_AS_MANY = 3;
 /** Disturbed samples are dropped only if at least this share of the wanted number of samples remains. */
 const MIN_UNDISTURBED = 1 / 3;
 
-/** Allocation is measured over one batch that has as many calls as this many samples. */
+/** Allocation is measured over one batch that has as many calls as this many samples, or as all if they are fewer. */
 const ALLOCATION_SAMPLES = 8;
 
 /**
@@ -53,6 +53,8 @@ export interface BenchmarkSide {
 export interface BenchmarkPair extends Readonly<Record<Side, BenchmarkSide>> {
   readonly projects: Projects;
   readonly name: string;
+  /** Whether the file's runner calls its other benchmarks once, because this one needs what they leave behind. */
+  readonly callsOthers?: boolean;
 }
 
 /** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
@@ -83,7 +85,7 @@ export async function playPairedRound(
   samplingMs?: number,
 ): Promise<PairedRound> {
   const { random, signal, clock, core, spareCore } = surroundings;
-  const { projects, name } = pair;
+  const { projects, name, callsOthers } = pair;
   const processes = new Map<Side, BenchmarkProcess>();
   const held = new Map<Side, Omit<MemoryUse, 'allocatedBytes'>>();
   const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (pair[side].calls * RETAINING_MS) / pair[side].sampleMs)));
@@ -96,7 +98,7 @@ export async function playPairedRound(
     const process = new BenchmarkProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
     cleanup.defer(() => process.close());
     processes.set(side, process);
-    await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name }, 'prepared');
+    await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name, callsOthers }, 'prepared');
     const before = await process.ask({ do: 'measure-memory' }, 'memory');
     const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
     held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });
@@ -123,7 +125,7 @@ export async function playPairedRound(
   while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // Use the same number of calls on both sides, because the noise floor depends on it.
-  const calls = ALLOCATION_SAMPLES * Math.min(pair.base.calls, pair.head.calls);
+  const calls = Math.min(ALLOCATION_SAMPLES, wanted) * Math.min(pair.base.calls, pair.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
     return { allocatedBytes: allocated.bytes, ...known(held.get(side), 'it is ready') };
