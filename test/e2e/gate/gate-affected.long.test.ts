@@ -22,10 +22,15 @@ const suite = (head: string) => `${head}
   function operation() { let sum = 0; for (let step = 0; step < steps; step++) sum += Math.sqrt(step); return sum; }
   export default { prepare: () => ({ benchmarks: [{ name: 'sum', operation }] }) };`;
 
-test(
-  "finds slowdowns in an indirectly loaded file, a data file and a dependency's version",
+// The gate stops at its first regression, so each kind of change needs a gate of its own.
+test.each([
+  ['indirect', 'src/', undefined],
+  ['data', 'data/', undefined],
+  ['package', 'vendor/', 'bench/package.mjs is measured, because it uses node_modules/dep/'],
+])(
+  'finds the slowdown of the benchmark %s, whose change is in %s',
   { tags: 'nightly', timeout: 600_000 },
-  async () => {
+  async (name, changed, explanation = '') => {
     using repository = new GatedRepository();
     const withSteps = (steps: number) => ({
       'src/inner.mjs': `export const steps = ${steps};`,
@@ -45,17 +50,14 @@ test(
       'bench/package.mjs': suite("import { steps } from 'dep';"),
       'bench/other.mjs': suite('const steps = 300;'),
     });
-    commit(repository, withSteps(3_000));
+    commit(repository, Object.fromEntries(Object.entries(withSteps(3_000)).filter(([path]) => path.startsWith(changed))));
     const { code, out, err } = await gate(repository, '--base', 'HEAD~1', '--format', 'json');
     const subjects = gateSchema.parse(JSON.parse(out)).subjects.filter(({ measure }) => measure === 'time');
-    expect(subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first.rounds.length > 0])).toEqual([
-      ['data/sum', 'slower', undefined, true],
-      ['indirect/sum', 'slower', undefined, true],
-      ['package/sum', 'slower', undefined, true],
-      ['other/sum', 'same', true, false],
-    ]);
+    const rows = subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first.rounds.length > 0]);
+    expect(rows).toContainEqual([`${name}/sum`, 'slower', undefined, true]);
+    expect(rows).toContainEqual(['other/sum', 'same', true, false]);
     expect(code).toBe(94);
-    expect(err).toContain('bench/package.mjs is measured, because it uses node_modules/dep/');
+    expect(err).toContain(explanation);
   },
 );
 
