@@ -336,19 +336,19 @@ export class Kinds<T extends Descriptor> {
 const SUGGESTION = '\u0000';
 
 /** Converts zod's issues to sentences: `origin: loads.a.rate must be a number > 0, not -5`. */
-export function problemsOf(error: z.ZodError, origin: string): string[] {
+export function problemsOf(error: z.ZodError, origin: string, whole = 'the scenario'): string[] {
   return error.issues.flatMap((issue) => {
     const [message = '', suggestion = ''] = issue.message.split(SUGGESTION);
     // For an unknown variant, zod reports the path of the option, but gives the whole object as the input. Take the option's
     // value from that object.
     const input = 'discriminator' in issue ? (issue.input as Record<PropertyKey, unknown>)[issue.path.at(-1) ?? ''] : issue.input;
-    return message.split('\n').map((line) => `${origin}: ${sentence(issue.path, line, input)}${suggestion}`);
+    return message.split('\n').map((line) => `${origin}: ${sentence(issue.path, line, input, whole)}${suggestion}`);
   });
 }
 
 /** Builds the sentence for one problem. If the message begins with 'must', the offending value is appended. */
-function sentence(path: readonly PropertyKey[], message: string, input: unknown): string {
-  const where = path.length === 0 ? 'the scenario' : pathText(path);
+function sentence(path: readonly PropertyKey[], message: string, input: unknown, whole: string): string {
+  const where = path.length === 0 ? whole : pathText(path);
   if (!message.startsWith('must')) return message.startsWith('has ') ? `${where} ${message}` : `${where}: ${message}`;
   return input === undefined && path.length > 0
     ? `${where} is missing: it ${message}`

@@ -189,6 +189,18 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
       await expectProven(fault);
     });
 
+    test("a reset ends the test's connection in the same way after a crash", async () => {
+      const meetReset = async () => {
+        const { socket } = await openEcho(api);
+        await using _fault = await system.inject({ kind: 'reset', between: ['load', 'api'] });
+        await until(() => expect(socket.destroyed).toBe(true));
+        return socket.errored?.code;
+      };
+      const before = await meetReset();
+      await expectProven(await system.inject({ kind: 'crash', target: 'api' }));
+      expect(await meetReset()).toBe(before);
+    });
+
     test('a crash keeps the mapped ports, and later faults act on them', async () => {
       const url = urlOf(db);
       for (const _ of ['first', 'second']) {

@@ -2,6 +2,7 @@
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { systemClock as clock } from '../../../runtime/clock.ts';
+import { peek } from '../../../runtime/peek.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { UntimedFault } from '../../faults/fault-kind.ts';
 import { faultProblems, untimedFault } from '../../faults/fault-options.ts';
@@ -79,8 +80,10 @@ function toPlace({ member, service, id }: NamedContainer): FoundPlace {
 
 /** @throws ScenarioError */
 function validate(input: unknown, system: SystemData): UntimedFault {
+  if (peek(input, 'at') !== undefined || peek(input, 'duration') !== undefined)
+    throw new ScenarioError(['inject(): the fault begins at once and lasts until heal(), so leave out `at` and `duration`']);
   const parsed = untimedFault.safeParse(input, { reportInput: true });
-  if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, 'inject()'));
+  if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, 'inject()', 'the fault'));
   const fault = parsed.data;
   const obstacle = impossibleOn(system, fault.kind);
   if (obstacle !== undefined) throw new ScenarioError([`inject(): the fault ${fault.kind} ${obstacle}`]);

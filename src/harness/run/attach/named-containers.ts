@@ -164,7 +164,8 @@ function listCandidates(
 ): number[] {
   const all = [...new Set(mapped.map(({ inside }) => inside))].toSorted((a, b) => a - b);
   if (chosen !== undefined) return [requireMapped(service, mapped, chosen).inside];
-  const others = all.filter((port) => !mapped.some(({ inside, outside }) => inside === port && metricsPorts.includes(outside)));
+  // Only the first mapping of a port counts, because the number for IPv6 may be another port's number for IPv4.
+  const others = all.filter((port) => !metricsPorts.includes(requireMapped(service, mapped, port).outside));
   return others.length > 0 ? others : all;
 }
 
@@ -172,5 +173,8 @@ function listCandidates(
 function requireMapped(service: string, mapped: readonly MappedPort[], port: number): MappedPort {
   const found = mapped.find(({ inside }) => inside === port);
   if (found !== undefined) return found;
-  throw new ScenarioError([`the port ${port} of ${service} is not mapped: start its container withExposedPorts(${port})`]);
+  const meant = mapped.find(({ outside }) => outside === port)?.inside;
+  const remedy =
+    meant === undefined ? `start its container withExposedPorts(${port})` : `name the port in the container, ${meant}`;
+  throw new ScenarioError([`the port ${port} of ${service} is not mapped: ${remedy}`]);
 }

@@ -27,7 +27,9 @@ export async function inspectRunning(engine: ContainerRuntimeClient, member: str
     });
   const { Running: isRunning, Paused: isPaused, Status: status } = facts.State;
   if (isRunning && !isPaused) return facts;
-  throw new LaunchError(`${member}: the container ${container} does not run (${status}). Start it before the run`);
+  throw new LaunchError(
+    `${member}: the container ${container} does not run (${status}). Start it first, or heal the fault that has stopped it`,
+  );
 }
 
 export class FoundContainer {

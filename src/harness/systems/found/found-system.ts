@@ -30,6 +30,8 @@ export class FoundSystem extends AttachedSystem<FoundMember> {
     const { folder, logFolder, clock, spans } = options;
     super(clock);
     this.spans = spans;
+    // Nothing is known about the data of a member that somebody else has set up.
+    this.processes = { ...this.processes, seenOfReturn: () => 'came back' };
     this.members = places.map(({ name, address }) => memberAt(name, address));
     this.servers = new Map(
       places.flatMap((member) => {

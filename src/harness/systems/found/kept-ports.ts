@@ -2,7 +2,7 @@
 // and clients know only the old ones. So this process listens on the old ports for as long as it lives, and forwards.
 
 import { once } from 'node:events';
-import { createServer, type Socket } from 'node:net';
+import { createServer, isIPv4, type Socket } from 'node:net';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -102,8 +102,10 @@ export class KeptPorts {
     const ports = await this.#readCurrent().catch(() => []);
     const current = ports.find((port) => port.inside === inside);
     if (client.destroyed) return;
-    if (current === undefined) client.resetAndDestroy();
-    else forward(client, unbracketed(current.host), current.outside).unref();
+    if (current === undefined) return void client.resetAndDestroy();
+    // Keep the client's address, because at loopback the engine's proxy turns a reset into an orderly close.
+    const { localAddress = '' } = client;
+    forward(client, isIPv4(localAddress) ? localAddress : unbracketed(current.host), current.outside).unref();
   }
 
   async #readCurrent(): Promise<MappedPort[]> {

@@ -6,10 +6,10 @@ import { sum } from '../../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { Failure, Phase, ThresholdResult } from '../../../result/schema.ts';
 import { codesMeantBy, mentions } from '../../../scenario/code-tag.ts';
+import type { PhaseInterval } from '../../../scenario/phases.ts';
 import type { Threshold, ThresholdTags } from '../../../scenario/thresholds.ts';
 import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { Dropped, Measured } from '../ended.ts';
-import type { FaultRecorders } from '../faults/fault-recorders.ts';
 import type { RunningTime } from '../load-times.ts';
 import type { Judged } from '../name-limit.ts';
 import { lengthOf, measuredPart, perSecond, rateIn, type Stretch } from '../rates.ts';
@@ -31,9 +31,16 @@ export interface Measurements {
   readonly routes?: Pick<RouteTable, 'list'>;
   readonly samples?: Pick<SampleRecorder, 'cells'>;
   readonly tagged?: { readonly seen: SeenTags; select(all: Measurements, filter: TagFilter): Measurements } | undefined;
-  readonly byFault?: Pick<FaultRecorders, 'find'>;
+  readonly byFault?: { find(selector: string): FaultMeasurements | undefined };
   /** All measurements, if these are only the part that a fault or tags of the user's select. */
   readonly whole?: Measurements;
+}
+
+/** The records of the faults that a threshold selects. Implemented by FaultRecording. */
+interface FaultMeasurements {
+  readonly faults: readonly unknown[];
+  phases(untilMs?: number): PhaseInterval[];
+  select(all: Measurements): Measurements;
 }
 
 export type MeasuredCells = Pick<Measurements, 'measured' | 'steps'>;

@@ -13,7 +13,7 @@ import {
 import { externalSchema, says, type ValidExternal } from './options.ts';
 
 const NOT_LAUNCHED =
-  'needs a system that the run starts: one that is already running can only be killed and paused, and its containers can have faults on their packets';
+  'needs a system that the run starts: one that is already running allows only crashes, pauses, and network faults on its containers';
 const NOT_CONTAINERS =
   'needs a system that the run starts, or one that names containers and no processes: external({ services, containers })';
 const NOT_NAMED =
