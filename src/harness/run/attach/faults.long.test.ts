@@ -97,7 +97,10 @@ describe.skipIf(problem !== undefined)('faults on the containers of a test', () 
     });
 
     test('a fault that meets no traffic is not proven', async () => {
-      const fault = await system.inject({ kind: 'latency', between: ['load', 'db'], delay: '1ms' });
+      // The other containers still get the last packets of earlier tests' connections.
+      await using quiet = await startServer('quiet');
+      await using own = await attach({ quiet });
+      const fault = await own.inject({ kind: 'latency', between: ['load', 'quiet'], delay: '1ms' });
       expect(await fault.heal()).toMatchObject({ proven: false });
     });
 
