@@ -104,7 +104,8 @@ export function canGainPairs(entry: Entry, at: number, which: RoundKind): boolea
 export function isWorthRounds(entry: Entry, at: number, which: RoundKind): boolean {
   const { length } = entry.rounds[which];
   if (entry.experiment.isClearlyWorse !== true || length < HUGE.rounds) return true;
-  const [metric, rounds] = [known(entry.experiment.metrics[at], 'it is one of them'), worsenings(entry, at, 'first')];
+  const metric = known(entry.experiment.metrics[at], 'it is one of them');
+  const rounds = worsenings(entry, at, 'first');
   return (
     isClearSlowdown(metric, rounds) || (length < FIRST_LOOK && metric.measure === 'time' && highMedianOf(rounds) > HUGE.change)
   );
@@ -136,7 +137,8 @@ export function worsenings(entry: Entry, at: number, which: RoundKind): number[]
  * if that is less.
  */
 export function logRatio(pair: Pair, { floor = 0, minChangeBytes = 0 }: Metric): number {
-  const [base, head] = [Math.max(floor, pair.base), Math.max(floor, pair.head)];
+  const base = Math.max(floor, pair.base);
+  const head = Math.max(floor, pair.head);
   if (base === head || Math.abs(head - base) < minChangeBytes) return 0;
   const zero = Math.min(1, Math.max(base, head)) / 2;
   return Math.log((head || zero) / (base || zero));
