@@ -293,9 +293,9 @@ class RoundKeeper {
     const { clock, budgetMs } = this.#options;
     const startMs = clock.now();
     // The round of a scenario has a fixed length, and its systems are still needed afterwards.
-    const limitMs = entry.experiment.kind === 'scenario' ? undefined : budgetMs - this.#elapsedMs();
+    const limitMs = entry.experiment.kind === 'scenario' ? Infinity : budgetMs - this.#elapsedMs();
     using deadline = makeDeadline(clock, limitMs, this.#options.signal);
-    const signal = limitMs === undefined ? this.#options.signal : deadline.signal;
+    const signal = limitMs === Infinity ? this.#options.signal : deadline.signal;
     try {
       entry.rounds[which].push(await entry.experiment.play(which, this.#surroundings(lane, signal)));
       entry.disturbances = 0;

@@ -178,7 +178,7 @@ async function tryInTime(
   const leftMs = isTimed ? limitMs - findings.spentMs : Infinity;
   if (leftMs <= 0) return [];
   const startMs = clock.now();
-  using deadline = makeDeadline(clock, leftMs === Infinity ? undefined : leftMs, signal);
+  using deadline = makeDeadline(clock, leftMs, signal);
   const unaffected = await unaffectedIn(file, benchmarks, changed, findings, { ...options, signal: deadline.signal });
   signal.throwIfAborted();
   if (isTimed) findings.spentMs += Math.max(clock.now() - startMs, deadline.signal.aborted ? leftMs : 0);

@@ -181,7 +181,7 @@ async function profileSlower(
   benchmarks: readonly BenchmarkExperiment[],
   { clock, signal: interruption, random, cores, profile: isAskedFor, profiles, onStep }: GateContext,
 ): Promise<GateSubject[]> {
-  using deadline = makeDeadline(clock, isAskedFor ? undefined : PROFILING_MS, interruption);
+  using deadline = makeDeadline(clock, isAskedFor ? Infinity : PROFILING_MS, interruption);
   const { signal } = deadline;
   const surroundings = { clock, signal, random, core: cores[0] };
   const subjects: GateSubject[] = [];
