@@ -110,7 +110,10 @@ async function startHelper({ engine, owner }: Helpers, image: FirewallImage, con
 
 /** Resolves with the output of `nft`. @throws LaunchError */
 async function runNft({ engine: { container } }: Helpers, helper: ContainerHandle, ...args: string[]): Promise<string> {
-  const { exitCode, output } = await container.exec(container.getById(helper.id), ['nft', ...args]);
+  const { exitCode, output } = await container.exec(container.getById(helper.id), ['nft', ...args]).catch((error: unknown) => {
+    // A helper whose image has no `nft` ends at once, and may be gone by now.
+    throw new LaunchError(`nft could not be run in the helper container: ${errorMessage(error)}`, { cause: error });
+  });
   if (exitCode !== 0) throw new LaunchError(`nft failed: ${safeLine(output.split('\n')[0] ?? '')}`);
   return output;
 }
