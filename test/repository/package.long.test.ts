@@ -120,8 +120,9 @@ test('the package has no test, no test helper, no benchmark of peers and no pack
   const files = shipped('**');
   expect(files).toContain('dist/bench/raft.js');
   const unwanted = /\.test(-d)?\.|\/(testing|testdata|node_modules)(\/|$)|bench\/(peers|agents)(\/|$)/;
-  // This example is a test.
-  expect(files.filter((file) => unwanted.test(file))).toEqual(['examples/vitest/items.test.ts']);
+  // These examples are tests.
+  const examples = ['from-toxiproxy', 'items', 'prices'].map((name) => `examples/vitest/${name}.test.ts`);
+  expect(files.filter((file) => unwanted.test(file)).toSorted()).toEqual(examples);
 });
 
 test('the package has every .proto and .css file of the sources', () => {

@@ -39,7 +39,7 @@ export interface LocalRead extends Read {
 }
 
 export interface LocalReadsOptions {
-  readonly store: Pick<Store, 'lookups'> & Partial<Pick<Store, 'prepareRead'>>;
+  readonly store: Pick<Store, 'lookups' | 'prepareRead'>;
   readonly readers: Pick<Pool<TripReader>, 'with'>;
   readonly clock: Clock;
   /** Receives the duration of each read. */

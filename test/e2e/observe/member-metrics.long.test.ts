@@ -39,8 +39,8 @@ test('a counter that is born after a crash is counted to the last request, and t
     }`);
   const results = join(folder.path, 'results');
   const run = folder.start(['run', path, '--results', results]);
-  // The threshold that is left in doubt makes the run invalid.
-  expect((await run.ended).code, run.out() + run.err()).toBe(96);
+  // The threshold that is left in doubt does not hide the one that is broken.
+  expect((await run.ended).code, run.out() + run.err()).toBe(99);
   const observed = readFileSync(join(folder.path, 'errors.log'), 'utf8').length;
   const [broken, open, absent] = (await folder.resultOf(results)).scenarios[0]?.thresholds ?? [];
   expect(observed).toBeGreaterThan(0);

@@ -5,8 +5,9 @@ import type { Member, RunningMember } from '../../systems/running-system.ts';
 
 /** Observations that the run makes during a fault. */
 interface FaultWitness {
-  /** Undefined if the traffic is a test's own. Such a test may begin its traffic only during the fault. */
-  operationsSucceeded(): number | undefined;
+  /** Whether the traffic is a test's own, which nobody counts. Such a test may begin its traffic only during the fault. */
+  readonly missesTraffic?: boolean;
+  operationsSucceeded(): number;
   /** The highest term in which a member said that it leads, or 0. */
   highestLeaderTerm(): number;
 }

@@ -9,6 +9,9 @@ import type { BorrowedNetwork } from './borrowed-network.ts';
 import { type DockerAccess, FoundMember } from './found-member.ts';
 import type { FoundPlace } from './found-place.ts';
 
+/** Environment variable with the path of the Unix socket at which a test shares its switch. */
+export const SHARED_SWITCH = 'WINDTUNNEL_SHARED_SWITCH';
+
 export interface FoundSystemOptions extends Pick<RunningSystem, 'spans'> {
   /** Working directory of the commands that start members again. */
   readonly folder: string;

@@ -11,9 +11,6 @@ import { serveRequests } from '../../links/serve-links.ts';
 import type { NetworkControl, SocketFindings, SocketWatch } from '../parts.ts';
 import type { BorrowedNetwork } from './borrowed-network.ts';
 
-/** Environment variable with the path of the Unix socket at which a test shares its switch. */
-export const SHARED_SWITCH = 'WINDTUNNEL_SHARED_SWITCH';
-
 interface SharedCommands extends NetworkCommands {
   /** Responds with the keys of the directions in which traffic can flow. */
   readonly wire: { readonly ask: object; readonly answer: readonly string[] };

@@ -5,8 +5,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { withPackage } from '../../../../runtime/optional-package.ts';
 import type { BorrowedNetwork } from '../../found/borrowed-network.ts';
 import type { FoundPlace } from '../../found/found-place.ts';
-import { FoundSystem, type FoundSystemOptions } from '../../found/found-system.ts';
-import { joinSharedNetwork, SHARED_SWITCH } from '../../found/shared-network.ts';
+import { FoundSystem, type FoundSystemOptions, SHARED_SWITCH } from '../../found/found-system.ts';
 import { Guard } from '../../members/guard.ts';
 import { startedOrStopped } from '../../members/launched-system.ts';
 import { LaunchError } from '../../running-system.ts';
@@ -50,7 +49,7 @@ export async function attachExternal(options: AttachExternalOptions): Promise<Fo
     const network =
       sharedSwitch === undefined
         ? await borrowNetwork({ ...own, report: (event) => system.reportOwn(event) })
-        : await joinSharedNetwork(sharedSwitch);
+        : await (await import('../../found/shared-network.ts')).joinSharedNetwork(sharedSwitch);
     system.cleanup.defer(() => network.stop());
     await requireSupport(network, packetFaults);
     system.useNetwork(network);
