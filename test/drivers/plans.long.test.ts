@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findIndexLoss } from '../../src/harness/compare/plans/compare-plans.ts';
 import { finishPlans } from '../../src/harness/links/plans/finish-plans.ts';
+import { NO_LIMIT } from '../../src/harness/links/protocols/sql-limit.ts';
 import { readSqlShape } from '../../src/harness/links/protocols/sql-shape.ts';
 import { createCallSource } from '../../src/harness/links/recorder/tap/call-source.ts';
 import { openLab, until } from '../../src/harness/links/testing/lab.ts';
@@ -230,6 +231,33 @@ describe.skipIf(!canRun).each<Database>(['postgresql', 'mysql'])('%s', (database
       const found = loss ? `${loss.problem} ${loss.table} ${loss.index.name}` : 'none';
       expect.soft(found, `${sql} -> ${change}`).toMatch(new RegExp(`^${expected ?? 'none'}$`));
     }
+  });
+
+  test('reads the highest value of a LIMIT, from the text or from a parameter', async () => {
+    const { run, finish } = await connect(database);
+    for (const sql of writeSchema(database, 3, false)) await run(sql);
+    const all = database === 'mysql' ? String(NO_LIMIT) : null;
+    for (const limit of ['10', '70', '20'])
+      await run('SELECT id FROM users WHERE email <> ? LIMIT ? OFFSET ?', ['limit 5?', limit, '1']);
+    for (const limit of ['10', all, '20']) await run('SELECT id FROM orders LIMIT ?', [limit]);
+    await run('SELECT note FROM tags LIMIT 10');
+    await run('SELECT note FROM tags LIMIT 1000000');
+    expect((await finish()).map(({ limit }) => limit)).toEqual([70, NO_LIMIT, 1_000_000]);
+  });
+
+  test('lists the indexes behind a plan that it cannot read', async () => {
+    const { run, dial, finish } = await connect(database);
+    for (const sql of writeSchema(database, 3, false)) await run(sql);
+    await run(`SELECT id FROM users WHERE email = '${'x'.repeat(70_000)}'`);
+    const other = await dial();
+    await other.run('CREATE TEMPORARY TABLE chosen (id int)');
+    await other.run('SELECT o.total FROM chosen c JOIN orders o ON o.user_id = c.id');
+    await other.run(`DROP TABLE chosen`);
+    const names = (await finish()).map(({ reading }) => reading.indexes.flatMap(({ name }) => name.match(/^by_.*/) ?? []).sort());
+    expect(names).toEqual([
+      ['by_email', 'by_token'],
+      ['by_state_time', 'by_time', 'by_user'],
+    ]);
   });
 
   test('advises the index that a plan lacks', async () => {

@@ -7,6 +7,8 @@ import { isSameName, type StatementPlan } from '../../result/plans/statement-pla
 export interface StatementUse {
   readonly name: string;
   readonly plan: StatementPlan | undefined;
+  /** The highest LIMIT with which any route has sent the statement. */
+  readonly limit?: number | undefined;
   readonly rows: number;
   /** The rows of all statements of the request. */
   readonly routeRows: number;
@@ -18,6 +20,12 @@ export type BoundLoss = 'no limit' | 'unused rows';
 /** Chosen so that a test's 30 rows exceed a page of ten. Lower values would fail a route that now loads a few choices at once. */
 const MANY_ROWS = { factor: 3, more: 10 };
 
+/**
+ * Programs write "all rows" as a number that no table is expected to reach. These were chosen to be far beyond a page, and so that
+ * a batch may grow tenfold.
+ */
+const UNLIMITED = { factor: 100, rows: 10_000 };
+
 /** @param head the same statement as `base`, or the one that has replaced it */
 export function findBoundLoss(base: StatementUse, head: StatementUse): BoundLoss | undefined {
   if (hasLostLimit(base, head)) return 'no limit';
@@ -27,7 +35,8 @@ export function findBoundLoss(base: StatementUse, head: StatementUse): BoundLoss
 function hasLostLimit(base: StatementUse, head: StatementUse): boolean {
   const before = readSqlShape(base.name);
   const after = readSqlShape(head.name);
-  if (after.limits >= before.limits) return false;
+  const isRaised = (head.limit ?? 0) >= Math.max(UNLIMITED.rows, UNLIMITED.factor * (base.limit ?? Infinity));
+  if (after.limits >= before.limits && !isRaised) return false;
   // If the condition has changed too, only the rows show that this is still the same list.
   if (after.selection !== before.selection) return base.rows > 1 && head.rows > base.rows && head.routeRows > base.routeRows;
   // A sum has one row, whatever its own LIMIT.
@@ -55,7 +64,7 @@ function hasUnusedRows(base: StatementUse, head: StatementUse): boolean {
   const before = readSqlShape(base.name);
   const after = readSqlShape(head.name);
   // The same question gets more rows only from other data.
-  const hasHigherLimit = (head.plan?.limit ?? 0) > (base.plan?.limit ?? Infinity);
+  const hasHigherLimit = (head.limit ?? 0) > (base.limit ?? Infinity);
   if (after.access === before.access && after.isAggregate === before.isAggregate && !hasHigherLimit) return false;
   if (head.rows <= limitUnusedRows(base.rows)) return false;
   // One query in place of several returns more rows than any of them, but the request gets no more.

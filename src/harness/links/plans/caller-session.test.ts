@@ -11,9 +11,16 @@ const NAME = 'SELECT a FROM t WHERE b = ?';
 const QUERY = pg.query("SELECT a FROM t WHERE b = 'secret'");
 const DONE = pg.complete + pg.ready();
 const REFUSAL = pg.error('42501') + pg.ready('E');
+/** The replies to the question for the indexes behind a refused plan, and to its rollback. */
+const INDEXES = DONE + DONE;
 const GOODBYE = pg.message('X');
 const REFUSED = [expect.stringContaining('42501')];
 const NOT_ASKED = [expect.stringContaining('no connection')];
+
+function describeOwn(bytes: Buffer): string {
+  if (bytes.includes('EXPLAIN')) return 'question';
+  return bytes.includes('pg_index') ? 'indexes' : 'rollback';
+}
 
 function createLink(order: ReportOrder = { plans: 'all' }) {
   const clock = new VirtualClock();
@@ -38,7 +45,7 @@ function createLink(order: ReportOrder = { plans: 'all' }) {
       abort: () => void received.push('abort'),
     });
     const session = new CallerSession(tap.plans, {
-      send: (bytes) => void got.member.push(bytes.includes('EXPLAIN') ? 'question' : 'rollback'),
+      send: (bytes) => void got.member.push(describeOwn(bytes)),
       isClear: () => true,
       fromCaller: createInlet('caller', got.member),
       fromMember: createInlet('member', got.caller),
@@ -51,7 +58,7 @@ function createLink(order: ReportOrder = { plans: 'all' }) {
       got.caller.length = got.member.length = 0;
     };
     exchange(login, pg.login[1]);
-    return { session, got, request, reply, exchange, refuse: () => reply(DONE + REFUSAL + DONE) };
+    return { session, got, request, reply, exchange, refuse: () => reply(DONE + REFUSAL + DONE + INDEXES) };
   }
   return { clock, open, readReasons };
 }
@@ -65,8 +72,8 @@ test('asks nothing while the caller uses its connection, and closes that only af
   request(GOODBYE);
   session.fromCaller.end();
   expect(got.member).toEqual(['rollback']);
-  for (const byte of DONE + pg.message('A', 'news') + REFUSAL + DONE) reply(byte);
-  expect(got).toEqual({ caller: [], member: ['rollback', 'question', 'rollback', GOODBYE, 'end'] });
+  for (const byte of DONE + pg.message('A', 'news') + REFUSAL + DONE + INDEXES) reply(byte);
+  expect(got).toEqual({ caller: [], member: ['rollback', 'question', 'rollback', 'indexes', 'rollback', GOODBYE, 'end'] });
   expect(readReasons()).toEqual(REFUSED);
 });
 
@@ -114,7 +121,7 @@ test('other connections wait for the rollback, and those that change tables for 
   expect([reader.got.member, dropper.got.member]).toEqual([[], []]);
   closing.reply(DONE);
   expect([reader.got.member, dropper.got.member]).toEqual([[QUERY], []]);
-  closing.reply(REFUSAL + DONE);
+  closing.reply(REFUSAL + DONE + INDEXES);
   expect(dropper.got.member).toEqual([drop, 'end']);
 });
 
@@ -172,7 +179,7 @@ test('an application without more work loses one idle connection, and never gets
   idle.refuse();
   idle.request(pg.query('COMMIT'));
   idle.request(GOODBYE);
-  expect(idle.got).toEqual({ caller: [], member: ['rollback', 'question', 'rollback', GOODBYE] });
+  expect(idle.got).toEqual({ caller: [], member: ['rollback', 'question', 'rollback', 'indexes', 'rollback', GOODBYE] });
   expect([busy.got.member, spare.got.member, readReasons()]).toEqual([[QUERY], [], REFUSED]);
 });
 
@@ -184,7 +191,7 @@ test('a run that is cut short gets no response to its last statement', () => {
   const { got, request, reply } = open();
   request(QUERY);
   reply(DONE);
-  reply(DONE + REFUSAL + DONE + REFUSAL + DONE);
+  reply(DONE + REFUSAL + DONE + INDEXES + REFUSAL + DONE + INDEXES);
   expect([early.got.member, got.caller, readReasons()]).toEqual([[GOODBYE], [], [...REFUSED, ...REFUSED]]);
 });
 

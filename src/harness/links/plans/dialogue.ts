@@ -1,7 +1,7 @@
 // The interface by which a protocol asks a database for plans, on a connection that the application no longer needs. It has no
 // socket and no clock.
 
-import type { PlanReading } from '../../result/plans/statement-plan.ts';
+import type { PlanReading, TableIndex } from '../../result/plans/statement-plan.ts';
 
 /** Yields the bytes to send, or undefined to send none. It is then resumed with the server's next whole message. */
 export type Dialogue<Result> = Generator<Buffer | undefined, Result, Buffer>;
@@ -15,6 +15,8 @@ export interface PlanRequest {
   readonly name: string;
   /** The number of its parameters that are NULL. The planner drops a condition on such a value, and so shows no index for it. */
   readonly nulls: number;
+  /** See `readSqlLimit`. */
+  readLimit(): number | undefined;
   /** Asks for its plan, on any released session with the same `login`. */
   ask(): Dialogue<PlanReading>;
 }
@@ -42,14 +44,15 @@ export function leaveUnread(reason: string): PlanReading {
   return { kind: 'unread', reason };
 }
 
-/** Stands for a statement of which the decoder has kept only a part. Any whole one of the same name replaces it. */
-export function createCutRequest(name: string): PlanRequest {
-  return {
-    name,
-    nulls: Infinity,
-    // oxlint-disable-next-line require-yield -- there is nothing to ask
-    *ask() {
-      return leaveUnread('it is longer than 64 KiB with its values');
-    },
-  };
+/** The reading of a statement of which the decoder has kept only a part. Any whole one of the same name replaces it. */
+export const TOO_LONG: PlanReading = leaveUnread('it is longer than 64 KiB with its values');
+
+/** Adds the indexes of a statement's tables to a plan that could not be read. */
+export function* withIndexes(
+  reading: PlanReading,
+  askForIndexes: () => Dialogue<readonly TableIndex[] | undefined>,
+): Dialogue<PlanReading> {
+  if (reading.kind === 'read' || reading === LOCKED) return reading;
+  const indexes = yield* askForIndexes();
+  return indexes === undefined ? reading : { ...reading, indexes };
 }

@@ -48,6 +48,8 @@ export class PlanCollector {
   readonly #waiting = new Map<string, WaitingStatement>();
   /** For each statement so far, its failed questions, and the `nulls` of its best request. */
   readonly #known = new Map<string, { failures: number; nulls: number }>();
+  /** The latest report of each statement. */
+  readonly #reported = new Map<string, PlannedStatement>();
   /** With `cutsShort`, the ordered names that have not been sent yet. */
   #awaited: Set<string> | undefined;
   readonly #busy = new Set<PlanSession>();
@@ -71,9 +73,14 @@ export class PlanCollector {
     if (plans !== 'all' && !plans.includes(name)) return;
     const key = planKey({ to: edge.to, name });
     const { failures = 0, nulls: fewestNulls } = this.#known.get(key) ?? {};
-    if (fewestNulls === undefined ? this.#known.size >= MAX_STATEMENTS : nulls >= fewestNulls) return;
-    if (failures >= MAX_ATTEMPTS || !readSqlShape(name).findsRows) return;
-    if (fewestNulls === undefined) this.#unreported.push({ to: edge.to, name, reading: NOT_ASKED });
+    if (fewestNulls === undefined && this.#known.size >= MAX_STATEMENTS) return;
+    const { findsRows, limits } = readSqlShape(name);
+    if (!findsRows) return;
+    const earlier = this.#reported.get(key);
+    const limit = limits > 0 ? request.readLimit() : undefined;
+    if (earlier === undefined) this.#queue(key, { to: edge.to, name, reading: NOT_ASKED, limit });
+    else if ((limit ?? -1) > (earlier.limit ?? -1)) this.#queue(key, { ...earlier, limit });
+    if (failures >= MAX_ATTEMPTS || (fewestNulls !== undefined && nulls >= fewestNulls)) return;
     this.#known.set(key, { failures, nulls });
     this.#waiting.set(key, { edge, login, request });
     this.#awaited?.delete(name);
@@ -146,6 +153,11 @@ export class PlanCollector {
 
   #report(key: string, { edge, request }: WaitingStatement, reading: PlanReading): void {
     if (reading.kind === 'unread') this.#known.set(key, { failures: (this.#known.get(key)?.failures ?? 0) + 1, nulls: Infinity });
-    this.#unreported.push({ to: edge.to, name: request.name, reading });
+    this.#queue(key, { to: edge.to, name: request.name, reading, limit: this.#reported.get(key)?.limit });
+  }
+
+  #queue(key: string, statement: PlannedStatement): void {
+    this.#reported.set(key, statement);
+    this.#unreported.push(statement);
   }
 }

@@ -9,8 +9,6 @@ export interface StatementPart {
   readonly text: string;
   /** Without its values. */
   readonly name: string;
-  /** The number of a LIMIT that ends it. */
-  readonly limit: number | undefined;
 }
 
 /** Each semicolon costs a pass over its statement, so the rest of a text with more is left out. */
@@ -31,13 +29,6 @@ export function splitStatements(text: string, dialect: SqlDialect): StatementPar
     .map((each) => ({
       text: each,
       name: nameMaskedSql(maskSqlValues(Buffer.from(each, 'latin1').toString(), dialect)),
-      limit: readLimit(each),
     }))
     .filter(({ name }) => readSqlShape(name).findsRows);
-}
-
-/** In MySQL, an offset may come before the number. */
-function readLimit(text: string): number | undefined {
-  const [, count] = /\blimit\s+(?:\d+\s*,\s*)?(\d+)(?:\s+offset\s+\d+)?\s*$/i.exec(text) ?? [];
-  return count === undefined ? undefined : Number(count);
 }

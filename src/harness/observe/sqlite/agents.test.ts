@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { attempt } from '../../../runtime/attempt.ts';
 import { runProgramSync } from '../../../runtime/program.ts';
 import type { ObservedCall } from '../../links/call-report.ts';
+import { NO_LIMIT } from '../../links/protocols/sql-limit.ts';
 import { runCounted } from './testing/counted-program.ts';
 
 const hasPython = attempt(() => runProgramSync(['python3', '--version'])) !== undefined;
@@ -62,6 +63,26 @@ test('Node logs each statement with its rows, and no parameter', async () => {
   expect(readFileSync(join(folder, log ?? ''), 'utf8')).not.toContain('hunter2');
 });
 
+const CREATE = 'CREATE TABLE notes (id INTEGER PRIMARY KEY, title)';
+const PAGE = "SELECT id FROM notes WHERE title <> '?' AND id > ? LIMIT ? OFFSET ?";
+const NAMED_PAGE = 'SELECT title FROM notes WHERE id > :id LIMIT :size';
+
+async function readLimits(command: string[]) {
+  const { sqlite, folder } = runCounted(command);
+  const { plans } = await sqlite.take({ plans: [PAGE.replace("'?'", '?'), 'SELECT title FROM notes WHERE id > ? LIMIT -?'] });
+  const [log] = readdirSync(folder).filter((name) => name.endsWith('.sql'));
+  expect(readFileSync(join(folder, log), 'utf8')).not.toMatch(/> 4711|OFFSET 4712/);
+  return plans.map(({ limit }) => limit);
+}
+
+test('Node logs the value of a LIMIT', async () => {
+  const program = `const db = new (require('node:sqlite').DatabaseSync)(':memory:');
+    db.exec('${CREATE}');
+    for (const size of [10, 70, 20]) db.prepare("${PAGE}").all(4711, size, 4712);
+    db.prepare('${NAMED_PAGE}').all({ id: 4711, size: -1 });`;
+  expect(await readLimits([process.execPath, '-e', program])).toEqual([70, NO_LIMIT]);
+});
+
 test('agents that only profile log nothing', () => {
   const { folder } = runCounted([process.execPath, '-e', NODE], 'profile');
   expect(readdirSync(folder).filter((name) => name.endsWith('.sql'))).toEqual([]);
@@ -107,6 +128,15 @@ describe.skipIf(!hasPython)('Python', () => {
       'SELECT * FROM notes | rows=3',
       'SELECT id FROM notes WHERE id = ? | rows=1',
     ]);
+  });
+
+  test('logs the value of a LIMIT', async () => {
+    const program = `import sqlite3
+db = sqlite3.connect(':memory:')
+db.execute('${CREATE}')
+for size in [10, 70, 20]: db.execute("${PAGE}", (4711, size, 4712)).fetchall()
+db.execute('${NAMED_PAGE}', {'id': 4711, 'size': -1}).fetchall()`;
+    expect(await readLimits(['python3', '-c', program])).toEqual([70, NO_LIMIT]);
   });
 
   test('names another driver only if that is installed', async () => {

@@ -85,5 +85,5 @@ test.each([
   ['SELECT * FROM tags', undefined, 'could not be read'],
   ['SELECT * FROM tags', [...TABLES, 'CREATE INDEX odd ON tags (hits) WITH A NEWER SYNTAX'], 'could not be copied'],
 ])('%s is left unread, with a reason', (sql, schema, reason) => {
-  expect(readSqlitePlan({ sql, schema })).toEqual({ kind: 'unread', reason: expect.stringContaining(reason) });
+  expect(readSqlitePlan({ sql, schema })).toMatchObject({ kind: 'unread', reason: expect.stringContaining(reason) });
 });

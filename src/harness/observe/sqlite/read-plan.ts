@@ -32,7 +32,12 @@ export function readSqlitePlan({ sql, schema }: StatementText): PlanReading {
   if (copy === undefined) return { kind: 'unread', reason: 'this build of Node has no SQLite' };
   copies.set(schema, copy);
   const parts = splitStatements(Buffer.from(sql).toString('latin1'), SQLITE_DIALECT);
-  return joinPlans(parts.map(({ text, name }) => readOne(Buffer.from(text, 'latin1').toString(), readSqlShape(name), copy)));
+  const reading = joinPlans(
+    parts.map(({ text, name }) => readOne(Buffer.from(text, 'latin1').toString(), readSqlShape(name), copy)),
+  );
+  if (reading.kind === 'read') return reading;
+  const tables = parts.flatMap(({ name }) => readSqlShape(name).tables).flatMap(({ table }) => copy.findTable(table) ?? []);
+  return { ...reading, indexes: [...new Set(tables)].flatMap((table) => copy.listIndexes(table)) };
 }
 
 function readOne(sql: string, shape: SqlShape, copy: SchemaCopy): PlanReading {

@@ -1,5 +1,6 @@
 // Reads the log in which an agent notes the SQLite statements of one process or thread. The file is called
-// `PID-PARENT-UNIQUE.RUNTIME.sql`, and has the texts of statements but no parameters. Each line is one of the arrays of `LogLine`.
+// `PID-PARENT-UNIQUE.RUNTIME.sql`, and has the texts of statements. The only parameter in it is the number of a LIMIT, which
+// stands in the place of its placeholder. Each line is one of the arrays of `LogLine`.
 
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';

@@ -49,16 +49,21 @@ export interface StatementPlan {
   readonly order?: RowOrder | undefined;
   /** Only PostgreSQL's plans have these. */
   readonly joins?: readonly JoinIndex[] | undefined;
-  /** The number after the last LIMIT, if the text has it. Two commits are compared by it, and it is never stored. */
-  readonly limit?: number | undefined;
   /** All indexes of the tables in `reads`, also those that the plan does not use. A primary key is an index. */
   readonly indexes: readonly TableIndex[];
 }
 
 export type PlanReading =
   | { readonly kind: 'read'; readonly plan: StatementPlan }
-  /** `reason` can follow 'because'. It has no message of the database, which may quote a value. `isLate` says that its table or its connection was gone. */
-  | { readonly kind: 'unread'; readonly reason: string; readonly isLate?: boolean };
+  | {
+      readonly kind: 'unread';
+      /** Can follow 'because'. It has no message of the database, which may quote a value. */
+      readonly reason: string;
+      /** Whether its table or its connection was gone. */
+      readonly isLate?: boolean;
+      /** All indexes of the tables that the statement names, if the catalogue could be read. */
+      readonly indexes?: readonly TableIndex[];
+    };
 
 export interface PlannedStatement {
   /** The database: `to` of the statement's calls. */
@@ -66,6 +71,8 @@ export interface PlannedStatement {
   /** The statement without its values: `name` of its calls. */
   readonly name: string;
   readonly reading: PlanReading;
+  /** The highest LIMIT with which it was sent. Two commits are compared by it, and it is never stored. */
+  readonly limit?: number | undefined;
 }
 
 /** The plans of the statements that one application has sent, by `planKey`. Statements of its tests do not belong here. */
@@ -83,11 +90,14 @@ export function planKey({ to, name }: Pick<PlannedStatement, 'to' | 'name'>): st
   return `${to}\n${name}`;
 }
 
-/** Keeps the latest plan that could be read for each statement. */
+/** Keeps for each statement the latest plan that could be read, and the highest limit. */
 export function addPlans(book: Map<string, PlannedStatement>, statements: Iterable<PlannedStatement>): void {
   for (const statement of statements) {
     const key = planKey(statement);
-    if (statement.reading.kind === 'read' || book.get(key)?.reading.kind !== 'read') book.set(key, statement);
+    const earlier = book.get(key) ?? statement;
+    const { reading } = statement.reading.kind === 'read' || earlier.reading.kind !== 'read' ? statement : earlier;
+    const limit = (earlier.limit ?? -1) > (statement.limit ?? -1) ? earlier.limit : statement.limit;
+    book.set(key, { ...statement, reading, limit });
   }
 }
 
@@ -112,5 +122,5 @@ export function joinPlans(readings: readonly PlanReading[]): PlanReading {
   const indexes = plans.flatMap((each) => each.indexes);
   const order = plans.find((each) => each.order !== undefined)?.order;
   const joins = plans.flatMap((each) => each.joins ?? []);
-  return { kind: 'read', plan: { reads, order, joins, limit: plans.at(-1)?.limit, indexes } };
+  return { kind: 'read', plan: { reads, order, joins, indexes } };
 }

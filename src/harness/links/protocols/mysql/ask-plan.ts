@@ -1,15 +1,17 @@
 // Asks MySQL or MariaDB for the plan of a statement, without executing it. Sources: EXPLAIN and SHOW INDEX in their manuals.
 
 import { isSameName, joinPlans, type PlanReading, type TableIndex } from '../../../result/plans/statement-plan.ts';
-import { type Dialogue, leaveUnread, LOCKED } from '../../plans/dialogue.ts';
+import { type Dialogue, leaveUnread, LOCKED, TOO_LONG, withIndexes } from '../../plans/dialogue.ts';
 import type { StatementPart } from '../split-statements.ts';
-import { readSqlShape } from '../sql-shape.ts';
+import { readSqlShape, type TableUse } from '../sql-shape.ts';
 import type { MysqlCapabilities } from './handshake.ts';
 import { query, queryPrepared } from './own-commands.ts';
 import { readIndexes, readPlan } from './read-plan.ts';
 
 export interface MysqlStatement {
-  readonly parts: readonly StatementPart[];
+  readonly name: string;
+  /** Undefined if the statement was cut. */
+  readonly parts: readonly StatementPart[] | undefined;
   /** Present for a prepared statement: see `queryPrepared`. */
   readonly parameters: string | undefined;
   /** The statement that chooses its database. */
@@ -45,10 +47,16 @@ export function* releaseSession(capabilities: MysqlCapabilities): Dialogue<void>
   yield* query('DO RELEASE_ALL_LOCKS()', capabilities);
 }
 
-export function* askForPlan({ parts, parameters, use }: MysqlStatement, capabilities: MysqlCapabilities): Dialogue<PlanReading> {
-  if (parts.some(({ name }) => HAS_EFFECT.test(name))) return leaveUnread('EXPLAIN could run a function that has an effect');
-  const chosen = use === undefined ? undefined : yield* query(use, capabilities);
+export function* askForPlan(statement: MysqlStatement, capabilities: MysqlCapabilities): Dialogue<PlanReading> {
+  const chosen = statement.use === undefined ? undefined : yield* query(statement.use, capabilities);
   if (chosen?.kind === 'error') return describeRefusal(chosen.code);
+  const reading = yield* explainParts(statement, capabilities);
+  return yield* withIndexes(reading, () => askForIndexes(readSqlShape(statement.name).tables, capabilities));
+}
+
+function* explainParts({ parts, parameters }: MysqlStatement, capabilities: MysqlCapabilities): Dialogue<PlanReading> {
+  if (parts === undefined) return TOO_LONG;
+  if (parts.some(({ name }) => HAS_EFFECT.test(name))) return leaveUnread('EXPLAIN could run a function that has an effect');
   const readings: PlanReading[] = [];
   for (const part of parts) readings.push(yield* explain(part, parameters, capabilities));
   return joinPlans(readings);
@@ -60,7 +68,7 @@ function describeRefusal(code: string): PlanReading {
 }
 
 function* explain(
-  { text, name, limit }: StatementPart,
+  { text, name }: StatementPart,
   parameters: string | undefined,
   capabilities: MysqlCapabilities,
 ): Dialogue<PlanReading> {
@@ -75,12 +83,20 @@ function* explain(
     .flatMap(({ table }) => table ?? [])
     .filter((table) => /^\w+$/.test(table) && !shape.tables.some(({ alias }) => isSameName(alias, table)))
     .map((table) => ({ table, written: `\`${table}\`` }));
+  const indexes = yield* askForIndexes([...shape.tables, ...ofViews], capabilities);
+  return { kind: 'read', plan: readPlan(shape, explained.rows, indexes) };
+}
+
+function* askForIndexes(
+  tables: readonly Pick<TableUse, 'table' | 'written'>[],
+  capabilities: MysqlCapabilities,
+): Dialogue<TableIndex[]> {
   const indexes: TableIndex[] = [];
-  for (const [table, written] of new Map([...shape.tables, ...ofViews].map((each) => [each.table, each.written]))) {
+  for (const [table, written] of new Map(tables.map((each) => [each.table, each.written]))) {
     const shown = yield* query(`SHOW INDEX FROM ${Buffer.from(written).toString('latin1')}`, capabilities);
     if (shown.kind === 'rows') indexes.push(...readIndexes(table, shown.rows));
   }
-  return { kind: 'read', plan: { ...readPlan(shape, explained.rows, indexes), limit } };
+  return indexes;
 }
 
 function* mayCallStoredFunction(name: string, capabilities: MysqlCapabilities): Dialogue<boolean> {

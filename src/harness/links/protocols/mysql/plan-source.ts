@@ -1,14 +1,16 @@
 // Follows the statements of a session of MySQL or MariaDB with their values, and the database in which they run.
 
 import { known } from '../../../../runtime/assert.ts';
-import { createCutRequest, type Dialogue, type PlanRequest, type PlanSource } from '../../plans/dialogue.ts';
+import type { Dialogue, PlanRequest, PlanSource } from '../../plans/dialogue.ts';
 import { MAX_STATEMENT_BYTES } from '../message-framer.ts';
 import { splitStatements } from '../split-statements.ts';
+import { readSqlLimit } from '../sql-limit.ts';
 import { rememberPrepared } from '../sql-labels.ts';
 import type { CallLabel } from '../wire-protocol.ts';
 import { askForPlan, releaseSession } from './ask-plan.ts';
 import type { MysqlCapabilities, MysqlLogin } from './handshake.ts';
 import { COMMAND, HEADER_BYTES, LAST_PREPARED, type Packet } from './packets.ts';
+import { readNumbers } from './parameters.ts';
 
 /** Texts and values have one character for each byte. */
 interface SentStatement {
@@ -91,7 +93,7 @@ export class MysqlPlanSource implements PlanSource {
 
   #noteExecute(statement: SentStatement, packet: Packet): void {
     if (this.onRequest === undefined && statement.parameters !== undefined) return;
-    if (isCut(packet)) return this.onRequest?.(createCutRequest(statement.name));
+    if (isCut(packet)) return this.onRequest?.(this.#createRequest({ ...statement, isIncomplete: true }));
     const parameters = packet
       .copy()
       .skip(1 + EXECUTE_HEADER_BYTES)
@@ -110,15 +112,19 @@ export class MysqlPlanSource implements PlanSource {
   }
 
   #createRequest(statement: SentStatement): PlanRequest {
-    const { name, text, parameters, isIncomplete } = statement;
-    if (isIncomplete) return createCutRequest(name);
+    const { name, text, parameters, parameterCount = 0, isIncomplete } = statement;
     const capabilities = known(this.#capabilities, 'commands follow the login');
-    const dialect = { isMysql: true, hasBackslashEscapes: this.hasBackslashEscapes };
     const use = this.#use;
+    if (isIncomplete) {
+      const cut = { name, parts: undefined, parameters, use };
+      return { name, nulls: Infinity, readLimit: () => undefined, ask: () => askForPlan(cut, capabilities) };
+    }
+    const dialect = { isMysql: true, hasBackslashEscapes: this.hasBackslashEscapes };
     return {
       name,
       nulls: this.#readNulls(statement, parameters ?? '').nulls,
-      ask: () => askForPlan({ parts: splitStatements(text, dialect), parameters, use }, capabilities),
+      readLimit: () => readSqlLimit(text, dialect, (at) => readNumbers(parameters ?? '', parameterCount, capabilities)[at]),
+      ask: () => askForPlan({ name, parts: splitStatements(text, dialect), parameters, use }, capabilities),
     };
   }
 }

@@ -3,15 +3,18 @@
 // Behind a connection pooler, the server's session outlives our connection. So each question is a transaction that is rolled back.
 
 import { attempt } from '../../../../runtime/attempt.ts';
-import { joinPlans, type PlanReading } from '../../../result/plans/statement-plan.ts';
-import { type Dialogue, leaveUnread, LOCKED, PLAN_COMMENT } from '../../plans/dialogue.ts';
+import { joinPlans, type PlanReading, type TableIndex } from '../../../result/plans/statement-plan.ts';
+import { type Dialogue, leaveUnread, LOCKED, PLAN_COMMENT, TOO_LONG, withIndexes } from '../../plans/dialogue.ts';
 import type { StatementPart } from '../split-statements.ts';
+import { readSqlShape } from '../sql-shape.ts';
 import { HEADER_BYTES, readErrorCode, readType } from './messages.ts';
-import { INDEX_QUERY, listRelations, type PlanNode, readPlan } from './read-plan.ts';
+import { INDEX_QUERY, listRelations, type PlanNode, readIndexes, readPlan } from './read-plan.ts';
 
 /** Texts have one character for each byte. */
 export interface PostgresStatement {
-  readonly parts: readonly StatementPart[];
+  readonly name: string;
+  /** Undefined if the statement was cut. */
+  readonly parts: readonly StatementPart[] | undefined;
   /** The end of the Parse message. */
   readonly types: string;
   /** The formats and the values of the Bind message. */
@@ -62,14 +65,28 @@ export function* releaseSession(): Dialogue<void> {
 
 export function* askForPlan(statement: PostgresStatement): Dialogue<PlanReading> {
   const readings: PlanReading[] = [];
-  for (const part of statement.parts) {
+  for (const part of statement.parts ?? []) {
     readings.push(yield* explain(part, statement));
-    if ((yield* exchange(UNDO)).error !== undefined) throw new Error('the session keeps our settings');
+    yield* undo();
   }
-  return joinPlans(readings);
+  return yield* withIndexes(statement.parts === undefined ? TOO_LONG : joinPlans(readings), () => askForIndexes(statement));
 }
 
-function* explain({ text, name, limit }: StatementPart, { types, values, settings }: PostgresStatement): Dialogue<PlanReading> {
+function* undo(): Dialogue<void> {
+  if ((yield* exchange(UNDO)).error !== undefined) throw new Error('the session keeps our settings');
+}
+
+function* askForIndexes({ name, settings }: PostgresStatement): Dialogue<TableIndex[] | undefined> {
+  const tables = JSON.stringify(readSqlShape(name).tables.map(({ written }) => written));
+  const { lock_timeout, statement_timeout } = COMMON;
+  const prepare = BEGIN + settings.map((each) => run(each)).join('') + configure({ lock_timeout, statement_timeout });
+  const listed = yield* exchange(prepare + run(INDEX_QUERY, encodeValue(tables)));
+  yield* undo();
+  // The first row is the reply to the settings.
+  return listed.error === undefined ? attempt(() => readIndexes(listed.values.slice(1))) : undefined;
+}
+
+function* explain({ text, name }: StatementPart, { types, values, settings }: PostgresStatement): Dialogue<PlanReading> {
   const ask = run(`EXPLAIN (VERBOSE, COSTS OFF, FORMAT JSON) ${text.replace(DECLARE, '')}`, values, types);
   const restore = settings.map((each) => run(each)).join('');
   const explained = yield* exchange(BEGIN + restore + configure(FOR_LOOKUPS) + ask + configure(FOR_ORDER) + ask);
@@ -79,9 +96,7 @@ function* explain({ text, name, limit }: StatementPart, { types, values, setting
   const listed = yield* exchange(run(INDEX_QUERY, encodeValue(JSON.stringify(listRelations(forLookups)))));
   if (listed.error !== undefined) return describeRefusal(listed.error);
   const plan = attempt(() => readPlan({ name, forLookups, forOrder, indexRows: listed.values }));
-  return plan === undefined
-    ? leaveUnread('the reply to EXPLAIN has an unknown form')
-    : { kind: 'read', plan: { ...plan, limit } };
+  return plan === undefined ? leaveUnread('the reply to EXPLAIN has an unknown form') : { kind: 'read', plan };
 }
 
 /** The replies to the settings are no JSON. */

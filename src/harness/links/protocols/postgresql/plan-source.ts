@@ -1,7 +1,8 @@
 // Follows the statements of a PostgreSQL session with their values, and the settings that decide which tables they mean.
 
-import { createCutRequest, type Dialogue, type PlanRequest, type PlanSource } from '../../plans/dialogue.ts';
+import type { Dialogue, PlanRequest, PlanSource } from '../../plans/dialogue.ts';
 import { splitStatements } from '../split-statements.ts';
+import { readSqlLimit } from '../sql-limit.ts';
 import { rememberPrepared } from '../sql-labels.ts';
 import type { CallLabel } from '../wire-protocol.ts';
 import { askForPlan, NO_VALUES, releaseSession } from './ask-plan.ts';
@@ -84,30 +85,59 @@ export class PostgresPlanSource implements PlanSource {
 
   /** @param bind the end of the Bind message. Undefined for a simple query */
   #createRequest(name: string, body: string | undefined, bind: Buffer | undefined): PlanRequest {
-    if (body === undefined) return createCutRequest(name);
-    const textEnd = body.indexOf('\0');
-    const { values, nulls } = bind === undefined ? { values: NO_VALUES, nulls: 0 } : readValues(bind);
-    const dialect = { isMysql: false, hasBackslashEscapes: this.hasBackslashEscapes };
     const settings = [...this.#settings.session.values(), ...this.#settings.local.values()];
+    if (body === undefined) {
+      const cut = { name, parts: undefined, types: '', values: '', settings };
+      return { name, nulls: Infinity, readLimit: () => undefined, ask: () => askForPlan(cut) };
+    }
+    const textEnd = body.indexOf('\0');
+    const text = body.slice(0, textEnd);
+    const { values, nulls, starts } = bind === undefined ? { values: NO_VALUES, nulls: 0, starts: [] } : readValues(bind);
+    const dialect = { isMysql: false, hasBackslashEscapes: this.hasBackslashEscapes };
     const types = body.slice(textEnd + 1) || '\0\0';
     return {
       name,
       nulls,
-      ask: () => askForPlan({ parts: splitStatements(body.slice(0, textEnd), dialect), types, values, settings }),
+      readLimit: () => readSqlLimit(text, dialect, (position) => readNumber(values, starts, position)),
+      ask: () => askForPlan({ name, parts: splitStatements(text, dialect), types, values, settings }),
     };
   }
 }
 
+interface BoundValues {
+  readonly values: string;
+  readonly nulls: number;
+  /** The position of each value's length in `values`. */
+  readonly starts: readonly number[];
+}
+
 /** The formats of the values come first, and then each value after its length. The formats of the result are left out. */
-function readValues(bind: Buffer): { readonly values: string; readonly nulls: number } {
+function readValues(bind: Buffer): BoundValues {
   let at = 2 + 2 * bind.readUInt16BE(0);
   let nulls = 0;
+  const starts: number[] = [];
   const count = bind.readUInt16BE(at);
   at += 2;
   for (let read = 0; read < count; read++) {
+    starts.push(at);
     const length = bind.readInt32BE(at);
     if (length < 0) nulls++;
     at += 4 + Math.max(0, length);
   }
-  return { values: bind.toString('latin1', 0, at), nulls };
+  return { values: bind.toString('latin1', 0, at), nulls, starts };
+}
+
+/** Reads an integer in either format. A single format applies to all values, and without any they are texts. */
+function readNumber(values: string, starts: readonly number[], position: number): number | null | undefined {
+  const start = starts[position];
+  if (start === undefined) return undefined;
+  const bytes = Buffer.from(values, 'latin1');
+  const length = bytes.readInt32BE(start);
+  if (length < 0) return null;
+  const value = bytes.subarray(start + 4, start + 4 + length);
+  const formats = bytes.readUInt16BE(0);
+  const isBinary = formats > 0 && bytes.readUInt16BE(2 + 2 * Math.min(position, formats - 1)) === 1;
+  if (!isBinary) return Number(value.toString('latin1'));
+  if (value.length === 8) return Number(value.readBigInt64BE());
+  return value.length === 2 || value.length === 4 ? value.readIntBE(0, value.length) : undefined;
 }

@@ -104,15 +104,17 @@ export function readPlan({ name: sql, forLookups, forOrder, indexRows }: Explain
     findBestReads(inOrder, [...deriveLookups(forOrder, inOrder, shape), ...inOrder.flatMap(listChosenLookups)], shape),
   ];
   const reads = candidates.reduce((best, each) => (countWholeReads(each) < countWholeReads(best) ? each : best));
-  const indexes = catalog.map(({ table, name, columns, isUnique, definition }) => ({
-    table,
-    name,
-    columns,
-    isUnique,
-    definition,
-  }));
   const joins = listJoinIndexes(scans, listConditions(forLookups).map(withHashedStrings));
-  return { reads, order: findOrder(shape, forOrder, inOrder, reads), joins, indexes };
+  return { reads, order: findOrder(shape, forOrder, inOrder, reads), joins, indexes: catalog.map(toTableIndex) };
+}
+
+/** @param indexRows the rows of `INDEX_QUERY` @throws like `readPlan` */
+export function readIndexes(indexRows: readonly string[]): TableIndex[] {
+  return indexRows.map(parseIndex).map(toTableIndex);
+}
+
+function toTableIndex({ table, name, columns, isUnique, definition }: CatalogIndex): TableIndex {
+  return { table, name, columns, isUnique, definition };
 }
 
 function parseIndex(row: string): CatalogIndex {

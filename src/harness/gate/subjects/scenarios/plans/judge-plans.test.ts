@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NO_LIMIT } from '../../../../links/protocols/sql-limit.ts';
 import { makeCalls, makeRequests } from '../../../../observe/calls/testing/builders.ts';
 import { causePhrase } from '../../../../report/text/comparison/change.ts';
 import { plainText } from '../../../../report/text/layout/phrase.ts';
@@ -13,7 +14,7 @@ const index = (name: string, column: string, isUnique = false) => ({
   name,
   columns: [column],
   isUnique,
-  definition: column,
+  definition: `btree ${column}`,
 });
 const BY_A = index('by_a', 'a');
 const BY_B = index('by_b', 'b');
@@ -24,15 +25,25 @@ const LOOKUP = 'SELECT id FROM t WHERE a = ?';
 const PAGE = 'SELECT id FROM t ORDER BY id LIMIT ?';
 
 /** A statement, with its plan or the reason why it has none. */
-type Sent = { sql: string; plan?: object | string; rows?: number; times?: number; route?: string; bytes?: number };
+type Sent = {
+  sql: string;
+  plan?: object | string;
+  limit?: number;
+  rows?: number;
+  times?: number;
+  route?: string;
+  bytes?: number;
+};
 
 function makeSide(statements: Sent[], more = {}) {
   const requests = [...Map.groupBy(statements, ({ route = 'GET /a' }) => route)].flatMap(([name, own]) => {
     const calls = own.flatMap(({ sql, rows = 1, times = 1 }) => makeCalls(times, { name: sql, to: 'db', rows }));
     return makeRequests(3, { name, calls, responseBytes: own[0].bytes ?? 100, ...more });
   });
-  const toReading = (plan) => (typeof plan === 'string' ? { kind: 'unread', reason: plan } : { kind: 'read', plan });
-  const planned = statements.flatMap(({ sql, plan }) => (plan ? { to: 'db', name: sql, reading: toReading(plan) } : []));
+  const toReading = (plan) => (typeof plan === 'string' ? { kind: 'unread', reason: plan } : { kind: 'read', plan, ...plan });
+  const planned = statements.flatMap(({ sql, plan, limit }) =>
+    plan ? { to: 'db', name: sql, reading: toReading(plan), limit } : [],
+  );
   return { ...readingOf(requests), plans: new Map(planned.map((each) => [planKey(each), each])) };
 }
 
@@ -93,7 +104,7 @@ describe('an index', () => {
 
 describe('a bound', () => {
   const ALL = 'SELECT id FROM t';
-  const limited = (limit: number) => ({ ...whole(), limit });
+  const page = (limit: number, rows = 3) => ({ sql: PAGE, plan: whole(), limit, rows });
   const ONE = `${LOOKUP} LIMIT ?`;
   test.each<[string, Sent, Sent, string | undefined]>([
     ['a page that the data does not fill', { sql: PAGE, rows: 3 }, { sql: `${ALL} ORDER BY id`, rows: 3 }, 'no limit'],
@@ -105,19 +116,24 @@ describe('a bound', () => {
     ['filtering in the application', { sql: LOOKUP, rows: 5 }, { sql: ALL, rows: 30 }, 'unused rows'],
     ['a response that shows the rows', { sql: LOOKUP, rows: 5 }, { sql: ALL, rows: 30, bytes: 400 }, undefined],
     ['a page with another condition', { sql: PAGE, rows: 5 }, { sql: `${ALL} WHERE a > ?`, rows: 8, bytes: 400 }, 'no limit'],
-    ['a higher LIMIT', { sql: PAGE, rows: 5, plan: limited(5) }, { sql: PAGE, rows: 30, plan: limited(999) }, 'unused rows'],
-    [
-      'more data under one LIMIT',
-      { sql: PAGE, rows: 5, plan: limited(99) },
-      { sql: PAGE, rows: 30, plan: limited(99) },
-      undefined,
-    ],
+    ['a higher LIMIT', page(5, 5), page(999, 30), 'unused rows'],
+    ['more data under one LIMIT', page(99, 5), page(99, 30), undefined],
+    ['a LIMIT whose value becomes NULL', page(20), page(NO_LIMIT), 'no limit'],
+    ['a LIMIT that no table reaches', page(20), page(1_000_000), 'no limit'],
+    ['a longer page', page(20), page(500), undefined],
+    ['a larger batch', page(1_000), page(10_000), undefined],
+    ['a LIMIT that was unlimited before', page(NO_LIMIT), page(NO_LIMIT), undefined],
     ['a few more rows', { sql: LOOKUP }, { sql: ALL, rows: 10 }, undefined],
     ['one query in place of a loop', { sql: LOOKUP, times: 30 }, { sql: `${ALL} WHERE a IN (?)`, rows: 30 }, undefined],
     ['more data and a new column', { sql: ALL }, { sql: 'SELECT id, c FROM t', rows: 30 }, undefined],
   ])('is judged for %s', (_, base, head, problem) =>
     expect(describeRows(judge([base], [head]))).toEqual(problem ? [`shop bound of t: ${problem}`] : []),
   );
+
+  test('of a route is not judged by the limit of a new export', () => {
+    const withExport = (rows: number) => [page(NO_LIMIT, rows), { ...page(NO_LIMIT, 30), route: 'GET /export' }];
+    expect([3, 30].map((rows) => judge([page(20)], withExport(rows)).subjects.length)).toEqual([0, 1]);
+  });
 
   test('gets no row of its own if the route fails for its rows', () => {
     const rows = [{ verdict: 'slower', counted: { quantity: 'rows', route: 'GET /a' } }];
@@ -148,14 +164,41 @@ test.each<[Sent[], Sent[], RegExp]>([
   expect(judge(base, head)).toMatchObject({ subjects: [], notes: [expect.stringMatching(note)] }),
 );
 
-test.each([
-  ['it is refused', whole(), 'in BASE, it is refused'],
-  [found(BY_A), 'it is refused', 'in HEAD, it is refused'],
-  [found(BY_A), undefined, 'was not asked'],
-])('a plan that cannot be read is named, and neither passes nor blocks (%#)', (base, head, reason) => {
-  const { subjects, questions, notes } = judge([{ sql: LOOKUP, plan: base }], [{ sql: LOOKUP, plan: head }]);
-  expect(questions).toMatchObject([{ answer: 'outside the scope', reason: expect.stringContaining(reason) }]);
-  expect([subjects, questions.filter(isBlocking), notes]).toEqual([[], [], [expect.stringContaining(`${LOOKUP} is undecided`)]]);
+describe('a plan that cannot be read', () => {
+  const unread = (...indexes) => ({ kind: 'unread', reason: 'it is refused', indexes });
+  const gone = (...indexes) => ({ ...unread(...indexes), isLate: true });
+  const describeAnswers = (judged) => [...describeRows(judged), ...judged.questions.map(({ answer }) => answer)];
+  const READS_ALL = 'shop index of t: reads whole table';
+
+  test.each([
+    ['the same indexes', LOOKUP, unread(BY_A), unread(BY_A), 'held'],
+    ['a dropped index', LOOKUP, unread(BY_A, BY_B), unread(BY_B), READS_ALL],
+    ['a dropped index, and a plan in BASE', LOOKUP, found(BY_A), unread(), READS_ALL],
+    ['a dropped index on another column', LOOKUP, unread(BY_A, BY_B), unread(BY_A), 'held'],
+    ['a wider index', LOOKUP, unread(BY_A), unread({ ...index('by_ab', 'a'), columns: ['a', 'b'], definition: 'ab' }), 'held'],
+    ['the index of a page', 'SELECT id FROM t ORDER BY a LIMIT ?', unread(BY_A), unread(), 'shop index of t: sorts whole table'],
+    ['the index of a join', 'SELECT t.id FROM u JOIN t ON t.a = u.id', unread(BY_A), unread(), READS_ALL],
+    ['an index that the text cannot judge', 'SELECT id FROM t WHERE a = f(g(b))', unread(BY_A), unread(), 'not answered'],
+    ['a temporary table', LOOKUP, gone(), gone(), 'outside the scope'],
+    ['a dropped index beside a temporary table', LOOKUP, gone(BY_A, BY_B), gone(BY_B), READS_ALL],
+    ['a table that is gone only in HEAD', LOOKUP, found(BY_A), gone(), 'not answered'],
+  ])('is judged for %s', (_, sql, base, head, expected) =>
+    expect(describeAnswers(judge([{ sql, plan: base }], [{ sql, plan: head }]))).toEqual([expected]),
+  );
+
+  test('fails if the changed query cannot use its index', () => {
+    const head = [{ sql: 'SELECT id FROM t WHERE lower(a) = ?', plan: unread(BY_A) }];
+    expect(describeAnswers(judge([{ sql: LOOKUP, plan: unread(BY_A) }], head))).toEqual([READS_ALL]);
+  });
+
+  test.each([
+    ['it is refused', whole(), 'in BASE, it is refused'],
+    [found(BY_A), 'it is refused', 'in HEAD, it is refused'],
+    [found(BY_A), undefined, 'was not asked'],
+  ])('is undecided without the indexes (%#)', (base, head, reason) => {
+    const { subjects, questions } = judge([{ sql: LOOKUP, plan: base }], [{ sql: LOOKUP, plan: head }]);
+    expect([subjects, questions.filter(isBlocking)]).toMatchObject([[], [{ reason: expect.stringContaining(reason) }]]);
+  });
 });
 
 describe('lists that a query joins side by side', () => {

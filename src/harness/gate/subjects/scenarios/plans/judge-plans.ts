@@ -1,6 +1,6 @@
 // Turns the plans of both commits into rows of the gate. One dropped index can reach every route, so a row stands for a table.
 
-import { namesInShort, plural } from '../../../../../runtime/numbers.ts';
+import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../../telemetry/statement-names.ts';
 import { readSqlShape } from '../../../../links/protocols/sql-shape.ts';
 import type { GateCause, PlanChange } from '../../../../result/documents/causes.ts';
@@ -49,12 +49,7 @@ export function judgePlans(scenario: string, readings: PassReadings, counts: rea
   return {
     subjects: [...byRow.values()].flatMap((own) => toSubject(scenario, own)),
     questions: ofStatements.map((each) => toQuestion(scenario, each)),
-    notes: [
-      ...noteDropped(ofStatements),
-      ...noteWholeReads(ofStatements),
-      ...noteLists(ofStatements),
-      ...noteUnread(ofStatements),
-    ],
+    notes: [...noteDropped(ofStatements), ...noteWholeReads(ofStatements), ...noteLists(ofStatements)],
   };
 }
 
@@ -108,11 +103,16 @@ function toCause(losses: readonly Loss[]): GateCause[] {
   }));
 }
 
-/** Earlier releases passed without any plan, so one that cannot be read leaves the exit code as it is. */
 function toQuestion(scenario: string, { head, outcome }: ComparedStatement): Question {
   const asked = { topic: TOPIC, name: makeId(scenario, `${head.to}:`, shortenStatement(head.name)) };
+  if (outcome.kind === 'private table')
+    return { ...asked, answer: 'outside the scope', reason: 'it uses a table that is temporary or never committed' };
   if (outcome.kind !== 'unread') return { ...asked, answer: 'held' };
-  return { ...asked, answer: 'outside the scope', reason: `its plan is undecided, because ${outcome.reason}` };
+  const reason = `the plan of ${shortenStatement(head.name)} could not be compared, because ${outcome.reason}`;
+  // A timer may send its statement for the first time when no connection is left to ask on.
+  if (head.route === undefined && head.reading?.kind === 'unread' && head.reading.indexes === undefined)
+    return { ...asked, answer: 'outside the scope', reason };
+  return { ...asked, answer: 'not answered', reason, remedy: 'Compare it with EXPLAIN by hand.' };
 }
 
 function noteDropped(statements: readonly ComparedStatement[]): string[] {
@@ -145,13 +145,5 @@ function noteLists(statements: readonly ComparedStatement[]): string[] {
   return widest.slice(0, MAX_NOTED).map(({ head, newLists }) => {
     const place = head.route === undefined ? '' : ` of ${head.route}`;
     return `A query${place} newly joins ${newLists.length} lists side by side (${namesInShort(newLists)}), so its rows are the product of their lengths. Load long lists with separate queries: ${shortenStatement(head.name)}`;
-  });
-}
-
-function noteUnread(statements: readonly ComparedStatement[]): string[] {
-  const unread = statements.flatMap(({ head, outcome }) => (outcome.kind === 'unread' ? { name: head.name, ...outcome } : []));
-  return [...Map.groupBy(unread, ({ reason }) => reason)].map(([reason, [first, ...others]]) => {
-    const more = others.length === 0 ? '' : ` and ${plural(others.length, 'other')} (see gate.json)`;
-    return `The plan of ${shortenStatement(first?.name ?? '')}${more} is undecided, because ${reason}. Compare it with EXPLAIN by hand.`;
   });
 }

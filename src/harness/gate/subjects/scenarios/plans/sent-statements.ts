@@ -58,9 +58,9 @@ function listOfRoute(requests: readonly SingleRequest[], plans: PlanBook): Map<s
   return sent;
 }
 
-function findPlan(key: string, plans: PlanBook): Pick<SentStatement, 'reading' | 'plan'> {
-  const reading = plans.get(key)?.reading;
-  return { reading, plan: reading?.kind === 'read' ? reading.plan : undefined };
+function findPlan(key: string, plans: PlanBook): Pick<SentStatement, 'reading' | 'plan' | 'limit'> {
+  const { reading, limit } = plans.get(key) ?? {};
+  return { reading, limit, plan: reading?.kind === 'read' ? reading.plan : undefined };
 }
 
 function countRows(calls: readonly Call[]): number {

@@ -14,6 +14,9 @@ const MAX_LOG_BYTES = 256 << 20;
 const SCHEMA_QUERY = "SELECT sql FROM sqlite_master WHERE sql IS NOT NULL AND type <> 'trigger'";
 const CHANGES_SCHEMA = /(^|[\s;])(create|drop|alter)\s/i;
 const USES_TABLE = /\b(from|into|update)\b(?!\W+sqlite_master)/i;
+const HAS_LIMIT = /\blimit\s+(\S+\s*,\s*)?[?:@$]/i;
+/** Strings match too, so that their question marks are passed over. The group is the word before a placeholder that is a limit. */
+const PLACEHOLDER = /'[^']*'|(?<=(\blimit\s+(?:\S+\s*,\s*)?)|)(?:\?\d*|[:@$]\w+)/gi;
 const OTHER_DRIVER = /node_modules\/((?:@[^/]+\/)?[^/]*(?:sqlite|libsql|sqlcipher)[^/]*|@libsql)\//;
 
 /**
@@ -118,6 +121,22 @@ function record(statement, startMs, { error, rows, changed, isOpen }, below) {
   return id;
 }
 
+/** Writes the number of each LIMIT in the place of its placeholder. @type {(statement: Statement, args: any[]) => Statement} */
+function withLimits(statement, args) {
+  if (!HAS_LIMIT.test(statement.text)) return statement;
+  const isNamed = (arg) => Object.prototype.toString.call(arg) === '[object Object]';
+  const named = args.find(isNamed) || {};
+  const listed = [].concat(...args.filter((arg) => !isNamed(arg)));
+  let next = 0;
+  const text = statement.text.replace(PLACEHOLDER, (mark, limit, at) => {
+    let value = mark in named ? named[mark] : named[mark.slice(1)];
+    if (mark[0] === '?') value = listed[mark === '?' ? next++ : Number(mark.slice(1)) - 1];
+    const isOffset = /^\s*,/.test(statement.text.slice(at + mark.length));
+    return limit !== undefined && !isOffset && /^-?\d+$/.test(String(value)) ? String(value) : mark;
+  });
+  return { connection: statement.connection, text };
+}
+
 /** @type {(iterator: Iterator<unknown>, id: number) => void} */
 function watchRows(iterator, id) {
   let rows = 0;
@@ -216,7 +235,8 @@ function watchDriver(driver, classes, hasForeignKeys, openForReading) {
   const findConnection = (database) => connections.get(database);
   for (const method of ['prepare', 'exec'])
     watchMethod(Database.prototype, method, (database, [text]) => ({ connection: findConnection(database), text }));
-  for (const method of STATEMENT_METHODS) watchMethod(prototype, method, (statement) => statements.get(statement));
+  for (const method of STATEMENT_METHODS)
+    watchMethod(prototype, method, (statement, args) => withLimits(statements.get(statement), args));
   return findConnection;
 }
 
@@ -244,7 +264,11 @@ function watchBuiltIn() {
   prototype.createTagStore = function watched(...args) {
     const store = createTagStore.apply(this, args);
     for (const method of STATEMENT_METHODS)
-      attempt(() => watchMethod(store, method, (_, [parts]) => ({ connection: findConnection(this), text: parts.join('?') })));
+      attempt(() =>
+        watchMethod(store, method, (_, [parts, ...values]) =>
+          withLimits({ connection: findConnection(this), text: parts.join('?') }, values),
+        ),
+      );
     return store;
   };
 }

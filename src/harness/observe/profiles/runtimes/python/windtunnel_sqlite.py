@@ -116,6 +116,32 @@ def locate(database) -> tuple[str | None, str | None]:
     return os.path.realpath(name), None
 
 
+def with_limits(text: str, values) -> str:
+    """Writes the number of each LIMIT in the place of its placeholder."""
+    if not values or "limit" not in text.lower():
+        return text
+    import re
+
+    position = 0
+
+    def replace(match) -> str:
+        nonlocal position
+        mark = match.group()
+        if mark[0] == "'":
+            return mark
+        position += mark == "?"
+        is_limit = re.search(r"(?i)\blimit\s+(\S+\s*,\s*)?$", text[max(0, match.start() - 40) : match.start()])
+        if not is_limit or text[match.end() :].lstrip().startswith(","):
+            return mark
+        value = values[int(mark[1:] or position) - 1] if mark[0] == "?" else values[mark[1:]]
+        return str(value) if re.fullmatch(r"-?\d+", str(value)) else mark
+
+    try:
+        return re.sub(r"'[^']*'|\?\d*|[:@$]\w+", replace, text)
+    except (LookupError, TypeError):
+        return text
+
+
 class OpenRows:
     """A statement whose rows the application still fetches."""
 
@@ -203,8 +229,10 @@ def replace_classes(driver) -> None:
             except driver.Error as error:
                 record(self.connection, args[0], start_ms, error)
                 raise
+            # Other kinds of parameters could run code of the application when they are read.
+            text = with_limits(args[0], args[1]) if len(args) > 1 and type(args[1]) in (tuple, list, dict) else args[0]
             # A script leaves the cursor's description and count as they were.
-            self._windtunnel_rows = record(self.connection, args[0], start_ms, None, None if is_script else self)
+            self._windtunnel_rows = record(self.connection, text, start_ms, None, None if is_script else self)
             return result
 
         return execute
