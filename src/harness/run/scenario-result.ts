@@ -401,7 +401,13 @@ function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts):
 function recordRoutes({ loads }: ValidScenario, recorder?: ResultParts['recorder']): Pick<ScenarioResult, 'routes'> {
   const timed = new Set(recorder?.steps().map(({ load, operation }) => routeKey({ load, name: operation })));
   const ofFlows = recorder?.routes.list().filter((route) => timed.has(routeKey(route))) ?? [];
-  const fixed = listFixedRoutes(loads).map(({ load, ...route }) => ({ load, ...withoutSecrets(route) }));
+  // The query of a name is hidden already, but for the words that tell it from others.
+  const hideInPath = (name: string): string => name.replace(/^[^?]*/, (path) => withoutSecrets(path));
+  const fixed = listFixedRoutes(loads).map(({ load, ...route }) => ({
+    load,
+    ...withoutSecrets(route),
+    name: hideInPath(route.name),
+  }));
   return fixed.length + ofFlows.length === 0 ? {} : { routes: [...fixed, ...ofFlows] };
 }
 

@@ -6,7 +6,13 @@ test.each([
   [{ users: '/', admins: '/admin' }, ['users', 'admins']],
   [{ url1: '/', url2: '/orders' }, ['GET /', 'GET /orders']],
   [{ url1: '/?page=1', url2: '/?page=2' }, ['GET /?page=1', 'GET /?page=2']],
-  [{ url1: '/?q=mug', url2: '/?q=tea' }, ['URL 1: GET /?q=***', 'URL 2: GET /?q=***']],
+  [{ url1: '/?q=mug', url2: '/?q=tea' }, ['GET /?q=mug', 'GET /?q=tea']],
+  [{ url1: '/?k=abc&in=electronics', url2: '/?k=abc&in=New+York' }, ['GET /?k=***&in=electronics', 'GET /?k=***&in=New+York']],
+  [{ url1: '/?token=mug', url2: '/?token=tea' }, ['URL 1: GET /?token=***', 'URL 2: GET /?token=***']],
+  [{ url1: '/?user=ann', url2: '/?user=bob' }, ['URL 1: GET /?user=***', 'URL 2: GET /?user=***']],
+  [{ url1: '/?k=mug', url2: '/?k=x7Kq2m' }, ['URL 1: GET /?k=***', 'URL 2: GET /?k=***']],
+  [{ url1: '/?k=xqzhwpdlfkrtvb', url2: '/?k=mzkwqpxjdhgtrc' }, ['URL 1: GET /?k=***', 'URL 2: GET /?k=***']],
+  [{ url1: '/?k=letmein', url2: '/other?k=hunter' }, ['GET /?k=***', 'GET /other?k=***']],
 ])('the loads %j are labelled %j', (urls, labels) => {
   const loads = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, { workload: { method: 'GET', url } }]));
   expect(Object.keys(loads).map((name) => labelLoad(name, { loads, configuration: { loads } }))).toEqual(labels);

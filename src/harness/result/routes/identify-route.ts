@@ -2,6 +2,7 @@
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { hidePathTokens } from '../../../runtime/path-tokens.ts';
+import { findQueryWords } from '../../../runtime/query-words.ts';
 import { LONG_SEGMENT, maskPathValues } from '../../../telemetry/path-values.ts';
 import { type LoadRoute, printRoute, type Route } from '../parts/routes.ts';
 import { findOperation, type RequestUrl } from './find-operation.ts';
@@ -54,10 +55,11 @@ export function listFixedRoutes(loads: unknown): LoadRoute[] {
     return { load, method, url, origin, search, path: path || '/', body: decodeBody(body) };
   });
   const hasOneOrigin = new Set(requests.map(({ origin }) => origin)).size === 1;
+  const showWords = findQueryWords(requests.map(({ url }) => url));
   return requests.map(({ load, method, url, origin, path, search, body }): LoadRoute => {
     const operation = findOperation({ pathname: path, search }, body);
     const parts = { method, path, ...(operation !== undefined && { operation }) };
-    const shown = shownUrl(`${hasOneOrigin ? '' : origin}${path}${operation === undefined ? search : ''}`);
+    const shown = showWords(shownUrl(`${hasOneOrigin ? '' : origin}${path}${operation === undefined ? search : ''}`), url);
     return { load, ...withNames(parts, printRoute({ ...parts, path: shown }), `${method} ${shownUrl(url)}`), isFixed: true };
   });
 }

@@ -8,6 +8,7 @@ import {
   shownHeader,
   shownUrl,
 } from '../../../runtime/hidden-values.ts';
+import { findQueryWords } from '../../../runtime/query-words.ts';
 import { isSecretName, SECRET_OPTION } from '../../../runtime/secret-names.ts';
 import { declarePublicNames, HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
 import { findTokens } from '../../../runtime/tokens.ts';
@@ -25,7 +26,18 @@ const SETTING = /(^|_)(MODE|ENV|ENVIRONMENT|STAGE|SCENARIO|FLOW|PROFILE|TYPE|REG
  * @param sent names of further options whose values are sent
  */
 export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []): T {
-  return mapTexts(shownConfiguration(configuration, ignore, sent), (text) => hideSecrets(text)) as T;
+  const shown = mapTexts(shownConfiguration(configuration, ignore, sent), (text) => hideSecrets(text)) as T;
+  const urls = listWorkloads(configuration).map(({ url }) => url);
+  const showWords = findQueryWords(urls);
+  for (const [at, workload] of listWorkloads(shown).entries()) workload.url = showWords(workload.url, urls[at] ?? '');
+  return shown;
+}
+
+/** Returns the workloads of a configuration that have a URL. */
+function listWorkloads(configuration: unknown): { url: string }[] {
+  const loads = (configuration as { loads?: Record<string, { workload?: { url?: unknown } } | null> } | null)?.loads ?? {};
+  const workloads = Object.values(loads).map((load) => load?.workload);
+  return workloads.filter((workload): workload is { url: string } => typeof workload?.url === 'string');
 }
 
 /**
