@@ -7,6 +7,8 @@ import type { Random } from '../../runtime/random.ts';
 import type { Share } from '../workloads/executors/share.ts';
 import { executorOf } from '../workloads/executors/registry.ts';
 import type { AnyLoad } from '../workloads/executors/registry.ts';
+import type { FlowContext } from '../workloads/function/inputs.ts';
+import { isRenewed } from '../workloads/users/load-users.ts';
 import { withPlace } from './loading/parse.ts';
 import type { ScriptLoad } from './loads.ts';
 import { BUILT_INS } from './modules/registry.ts';
@@ -33,6 +35,8 @@ export class UserPool {
   readonly #loads: readonly ScriptLoad[];
   /** The users by `__VU`. Several have the same number only if a scenario or the gate has changed the script's loads. */
   readonly #users = new Map<number, PooledUser[]>();
+  /** The users by the `state` of their flows. */
+  readonly #byState = new WeakMap<object, PooledUser>();
   /** The source of the random numbers that each user's top-level code draws. */
   #random: Random | undefined;
 
@@ -70,13 +74,20 @@ export class UserPool {
     return { prepared, total: prepared };
   }
 
-  /** Returns the user for an iteration. @param number its number in the load, from 0 */
-  take(load: ScriptLoad, number: number, setup: unknown): PooledUser {
+  /** Returns the user for an iteration. */
+  take(load: ScriptLoad, flow: Pick<FlowContext, 'user' | 'state' | 'setup'>): PooledUser {
+    let taken = this.#byState.get(flow.state);
+    if (taken?.user.load !== load) this.#byState.set(flow.state, (taken = this.#choose(load, flow)));
+    return taken;
+  }
+
+  #choose(load: ScriptLoad, { user: number, state, setup }: Pick<FlowContext, 'user' | 'state' | 'setup'>): PooledUser {
     const id = load.firstUser + number + 1;
     const all = this.#users.get(id);
-    const own = all?.find(({ user }) => user.load === load);
+    const own = isRenewed(state) ? undefined : all?.findLast(({ user }) => user.load === load);
     if (own !== undefined) return own;
-    const isFree = ({ user }: PooledUser): boolean => user.hasEnded && (user.load?.endMs ?? 0) <= load.startTimeMs;
+    const isFree = ({ user }: PooledUser): boolean =>
+      !isRenewed(state) && user.hasEnded && (user.load?.endMs ?? 0) <= load.startTimeMs;
     const taken = all?.find(isFree) ?? this.#create(id, setup);
     this.#script.loadBegan(load.startTimeMs);
     taken.user.enter(load);

@@ -62,6 +62,8 @@ export interface SurveyReading extends Pick<SurveyLinks, 'routeTable' | 'sqlite'
   readonly refusedReplays?: readonly string[];
   /** The requests that do not count, because they warm the system up. */
   readonly warmUp: readonly SentRequest[];
+  /** Those of them whose calls are known. They had no pauses, so their calls are not exact. */
+  readonly countedWarmUp?: readonly SingleRequest[];
   /** All later requests, also those that failed. */
   readonly sent: readonly SentRequest[];
   /** The successful requests whose calls are known. */
@@ -106,6 +108,7 @@ export class Survey {
   readonly #warmUp: SentRequest[] = [];
   /** The requests that have ended since the last pause. */
   #ended: SentRequest[] = [];
+  #warmUpLog: SurveyLog | undefined;
   #log: SurveyLog | undefined;
   #recordings: readonly MemberRecording[] = [];
   #readIdleCores: (() => ReadonlyMap<string, number>) | undefined;
@@ -153,6 +156,7 @@ export class Survey {
     const { links, clock, profiler, signal, outsideGuard } = this.#options;
     // Starting a profiler can discard compiled code, so it comes before the warm-up.
     await profiler?.start('requests', signal);
+    this.#warmUpLog = new SurveyLog(links.serviceOf, clock.wallTime());
     const hurried = await this.#play();
     if (this.#warmUp.length > 0 && this.#warmUp.every(({ outcome }) => outcome !== 'ok'))
       await outsideGuard?.stopIfBlocked('every route');
@@ -161,7 +165,8 @@ export class Survey {
       this.#keepsThinkTime = true;
       this.#keepsThinkTime = (await this.#play()).failures < hurried.failures;
     }
-    await this.#pacer.pause(this.#ended.splice(0), 0);
+    const { requests, reports } = await this.#pacer.pause(this.#ended.splice(0), 0);
+    this.#warmUpLog.addUnpaced(requests, reports, clock.wallTime());
     this.#log = new SurveyLog(links.serviceOf, clock.wallTime());
   }
 
@@ -232,6 +237,7 @@ export class Survey {
       rounds: this.#plainRounds,
       routeTable,
       warmUp: renameRequests(this.#warmUp, routeTable),
+      countedWarmUp: attributeInOrder(this.#name(this.#warmUpLog?.unpacedTraffic())),
       sent: requests,
       single: attributeCalls(traffic, 1)
         .flat()

@@ -41,6 +41,8 @@ export type Action = Call | PlainAction;
 /** Names an iteration of a run. Playing it again gives it the same random numbers and the same rows of data. */
 export interface IterationAddress extends Pick<NumberedAction, 'operation' | 'iteration'> {
   readonly load: string;
+  /** Whether its replay begins without the user's state and cookies, as a user's first iteration does. Default false. */
+  readonly isNewUser?: boolean;
 }
 
 /** The part of an address that a driver knows. */

@@ -157,6 +157,8 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
    * one more failed operation. Pass undefined once the run has stopped counting failures.
    */
   watchFailures?(listener: FailureListener<Operation> | undefined): void;
+  /** See `LoadUsers.renew`. Present if an operation can depend on the earlier ones of its user. */
+  renewUser?(user: number): () => void;
   /** Whether a user's code may still throw after the last operation, so that the run should wait a moment. */
   readonly runsUserCode?: boolean;
   /** Sends requests in the driver's own closed loop, for executors that use an engine such as autocannon. */

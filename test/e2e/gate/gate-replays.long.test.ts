@@ -62,3 +62,36 @@ test('commits pass that share a store which refuses a name twice', NIGHTLY, asyn
   const { scenarios } = await gateChange(makeShop(claim), makeShop(`${claim} /* A comment. */`), 0, countWith(store));
   expect(scenarios).toMatchObject([{ countedRoutes: 1 }]);
 });
+
+/** The id 0 is a user's login. */
+function makeShopWithLogin(login: string, before = ''): Files {
+  return {
+    ...makeShop(`${before} if (id === 0) { ${login} } return 200;`),
+    'load.js': `import http from 'k6/http';
+      export const options = { vus: 2, duration: '30s' };
+      let isLoggedIn = false;
+      export default function () {
+        if (!isLoggedIn) isLoggedIn = http.get('http://localhost:3000/items/0', { tags: { name: 'login' } }).status === 200;
+        http.get('http://localhost:3000/items/7');
+      }`,
+  };
+}
+
+test('a login that goes from 1 call to 31 fails', { timeout: 180_000 }, async () => {
+  const { subjects } = await gateChange(makeShopWithLogin('await ask(1);'), makeShopWithLogin('await ask(31);'), 94);
+  expect(subjects).toMatchObject([{ verdict: 'slower', base: 1, head: 31, counted: { route: 'login', requests: 3 } }]);
+});
+
+test('a cache that the first request fills does not fail the login', NIGHTLY, async () => {
+  await gateChange(
+    makeShopWithLogin('await ask(1);'),
+    makeShopWithLogin('await ask(1);', 'await (globalThis.filled ??= ask(30));'),
+    0,
+  );
+});
+
+test('a login that takes much longer does not pass', NIGHTLY, async () => {
+  const slow = makeShopWithLogin('await new Promise((resolve) => setTimeout(resolve, 2000));');
+  const { exit } = await gateChange(makeShopWithLogin(''), slow, 96, ['--budget=20s']);
+  expect(exit.reasons).toContainEqual(expect.stringContaining('a single login takes 2'));
+});

@@ -62,6 +62,7 @@ export class SingleRounds {
   #hasCutThinkTime = false;
   /** The iteration that is being played. */
   #address: IterationAddress | undefined;
+  #hasFailedRequest = false;
   readonly #cutLoads = new Set<string>();
   /** Ends the current round. */
   #cancel = new AbortController();
@@ -135,7 +136,11 @@ export class SingleRounds {
       for (const operation of replay === undefined ? planNewIterations(players) : planReplay(replay, players)) {
         if (signal.aborted) break;
         this.#address = readAddress(operation);
+        const restoreUser = replay?.isNewUser === true ? players.drivers.byLoad?.get(operation.load)?.renewUser?.(0) : undefined;
+        this.#hasFailedRequest = false;
         const answer = await this.#single.run(operation, () => this.#invoke(operation, players.drivers, signal));
+        // A new login may have ended the earlier session, so the user goes back to that only if the new one has failed.
+        if (answer.outcome !== 'ok' || this.#hasFailedRequest) restoreUser?.();
         if (answer.outcome !== 'ok')
           this.#failures.push({
             load: operation.load,
@@ -178,6 +183,7 @@ export class SingleRounds {
       request.code === DEADLINE_EXCEEDED,
     );
     const address = this.#address;
+    this.#hasFailedRequest ||= request.outcome !== 'ok';
     if (wasSent)
       this.#requests.push({
         ...request,

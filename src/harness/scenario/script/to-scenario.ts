@@ -147,7 +147,7 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       await flow.pause(STOPPED_PAUSE);
       throw script.stoppedBy;
     }
-    const { user, data } = script.users.take(load, flow.user, flow.setup);
+    const { user, data } = script.users.take(load, flow);
     const host = hostOf(flow.http, flow);
     const startMs = host.clock.now();
     user.beginIteration(flow);

@@ -99,6 +99,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
     if (iteration !== undefined) this.#uses.delete(iteration.use);
   }
 
+  renewUser(user: number): () => void {
+    return this.#context.users.renew(user);
+  }
+
   watchFailures(listener: FailureListener<NumberedAction> | undefined): void {
     this.#late.watch(listener);
   }

@@ -30,6 +30,13 @@ interface OwnOfUser {
 
 const NOTHING = Object.freeze({});
 
+const renewedStates = new WeakSet<object>();
+
+/** Whether `renew` has made this state. A k6 script keeps its own in the variables of its modules, which must begin anew too. */
+export function isRenewed(state: object): boolean {
+  return renewedStates.has(state);
+}
+
 export class LoadUsers {
   readonly #options: LoadUsersOptions;
   readonly #users = new Map<number, OwnOfUser>();
@@ -59,6 +66,14 @@ export class LoadUsers {
   /** Returns a user's clients. All flows of a mix share them, and therefore the user's cookies. */
   clientsOf(user: number, make: () => UserClients): UserClients {
     return (this.#ownOf(user).clients ??= make());
+  }
+
+  /** Lets a user begin anew. The function that it returns gives the user its earlier state and cookies back. */
+  renew(user: number): () => void {
+    const earlier = this.#ownOf(user);
+    this.#users.delete(user);
+    renewedStates.add(this.#ownOf(user).state);
+    return () => void this.#users.set(user, earlier);
   }
 
   /**

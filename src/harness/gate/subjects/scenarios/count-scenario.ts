@@ -18,6 +18,7 @@ import { chooseLoad, type ChosenLoad, readLoadOfBase } from './loads/choose-load
 import type { LoadContext } from './loads/count-load.ts';
 import { describeNewRoute } from './loads/new-routes.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
+import { answerFirstRequests } from './scenario-questions.ts';
 import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
 import { checkHeadAlone, type UncomparedScenario } from './without-base.ts';
@@ -70,7 +71,7 @@ export async function countScenario(
 function listSubjects(
   { system }: ValidScenario,
   { experiment, counts, merged, failure }: ChosenLoad,
-  { countsOnly }: GateContext,
+  { countsOnly, minChangeMs }: GateContext,
 ): CountedScenario {
   const { id } = experiment;
   if (failure !== undefined) return { experiment, losses: [withoutCounts(id, 'failed', failure)] };
@@ -86,7 +87,8 @@ function listSubjects(
   const isBlind = countsOnly === true && whyNoQueries !== undefined && experiment.queries.hasStatements !== true;
   const unseen = missing !== undefined && isBlind ? [answerUnseenQueries(id, missing)] : [];
   if (missing !== undefined && !isBlind) experiment.notes.add(`${capitalise(missing)}.`);
-  experiment.replaceCounts({ changes, losses, questions: [...questions, ...unseen] });
+  const slower = countsOnly === true ? [] : answerFirstRequests(id, counts?.firstRoutes ?? [], minChangeMs);
+  experiment.replaceCounts({ changes, losses, questions: [...questions, ...unseen, ...slower] });
   const isEmpty =
     losses.length === 0 && !questions.some((each) => isBlocking(each) || (each.topic === 'route' && each.answer === 'held'));
   const { timed = [], untimed = [] } = Object.groupBy(losses, (each) => (counts?.losses.includes(each) ? 'timed' : 'untimed'));

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { makeRequests, requestAt } from '../../../../observe/calls/testing/builders.ts';
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
-import { answerLinks, answerUnseenQueries, listFirstOnlyRoutes } from './count-questions.ts';
+import { answerLinks, answerUnseenQueries } from './count-questions.ts';
+import { listFirstOnlyRoutes } from './first-requests.ts';
 import { judgeCounts, withoutCounts } from './judge-counts.ts';
 
 const judge = (base, head) => judgeCounts('shop', { base, head }, []);
@@ -101,11 +102,11 @@ test('requests without pauses count as requests, and can only raise a suspicion'
 test('only a route that no later request has sent is a login', () => {
   const [a, b, login] = ['a', 'b', 'login'].map((name) => requestAt(0, 1, { name }));
   expect(
-    listFirstOnlyRoutes('shop', {
+    listFirstOnlyRoutes({
       base: readingOf([a], { warmUp: [a, b, login] }),
       head: readingOf([], { unpaced: { sent: [b] } }),
     }),
-  ).toMatchObject([{ name: 'shop web: login' }]);
+  ).toMatchObject([{ name: 'login' }]);
 });
 
 test('a link that was not counted says where and why', () => {

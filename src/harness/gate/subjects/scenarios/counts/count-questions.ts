@@ -1,7 +1,6 @@
 // Says for each route and each link whether the single requests could compare it. Changed counts are subjects of their own.
 
 import { plural } from '../../../../../runtime/numbers.ts';
-import { routeKey } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import { SIDES } from '../../benchmarks/paired-round.ts';
@@ -56,16 +55,6 @@ export function answerOutlier(scenario: string, route: CountedRoute): Question {
     { ...askRoute(scenario, route), figure: 'rare requests' },
     `${route.name} exceeded a count's limit in HEAD, but too rarely in ${plural(route.head.requests.length, 'request')} to rule out chance`,
     'Let the load reach that branch more often, or shorten its iterations.',
-  );
-}
-
-/** Lists the routes that only the warm-up has sent, such as a login. */
-export function listFirstOnlyRoutes(scenario: string, { base, head }: PassReadings): Question[] {
-  const routes = new Map([...base.warmUp, ...head.warmUp].map((route) => [routeKey(route), route]));
-  for (const request of [base, head].flatMap(({ sent, unpaced }) => [...sent, ...(unpaced?.sent ?? [])]))
-    routes.delete(routeKey(request));
-  return [...routes.values()].map((route) =>
-    exclude(askAboutRoute(scenario, route), `${route.name} was sent only in a user's first iteration, which warms the system up`),
   );
 }
 

@@ -104,6 +104,9 @@ export function alwaysFails({ sent, failed }: RouteSide): boolean {
   return sent > 0 && failed === sent;
 }
 
+/** Single requests of two cold systems can differ by this much. */
+export const MIN_SINGLE_GAIN_MS = 20;
+
 /** Whether the single requests take twice as long in HEAD: both the typical one, and the fastest, which noise affects least. */
 export function isMuchSlower(route: CountedRoute): boolean {
   const timeAt = (side: Side, share: number): number => quantileOf(route[side].requests.map(lengthOf), share);

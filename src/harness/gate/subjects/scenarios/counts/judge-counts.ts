@@ -10,7 +10,8 @@ import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
-import { answerLinks, answerOutlier, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
+import { answerLinks, answerOutlier, answerRoute, nameRoute } from './count-questions.ts';
+import { judgeFirstRequests } from './first-requests.ts';
 import {
   alwaysFails,
   type CountedRoute,
@@ -31,6 +32,8 @@ export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
   /** The same routes with the requests that had no pauses, too. */
   readonly roughRoutes: readonly CountedRoute[];
+  /** The routes that only a user's first iteration sends. */
+  readonly firstRoutes: readonly CountedRoute[];
   /** The counts that changed. */
   readonly changes: readonly GateSubject[];
   /** The routes that always fail in HEAD, and never in BASE. The rounds judge those, if there are any. */
@@ -91,14 +94,16 @@ export function judgeCounts(scenario: string, all: PassReadings, thresholds: rea
   const judged = judgeRoutes(routes.filter(isCompared), context)
     .map((each) => addSuspicion(each, rough, context))
     .map((each) => addPairs(each, rough, replayed, { ...context, readings: all }));
+  const ofFirst = judgeFirstRequests(context, all, replayed);
   const workers = judgeWorkers(context);
   const openWorkers = workers.flatMap(({ evidence }) => evidence ?? []);
-  const changes = [...judged.flatMap(({ subjects }) => subjects), ...workers.flatMap((each) => each.changes)];
+  const changes = [...[...judged, ...ofFirst].flatMap(({ subjects }) => subjects), ...workers.flatMap((each) => each.changes)];
   const plans = judgePlans(scenario, readings, changes);
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
     roughRoutes: [...rough.values()],
+    firstRoutes: ofFirst.map(({ route }) => route),
     changes: [...changes, ...plans.subjects],
     losses: lost.map((route) => ({
       ...COUNT,
@@ -115,13 +120,16 @@ export function judgeCounts(scenario: string, all: PassReadings, thresholds: rea
       ...judged
         .filter(({ hasOutlier, subjects }) => hasOutlier && !subjects.some(isFlagged))
         .map(({ route }) => answerOutlier(scenario, route)),
-      ...listFirstOnlyRoutes(scenario, readings),
+      ...ofFirst.map(({ question }) => question),
       ...answerLinks(scenario, readings),
       ...workers.map(({ question }) => question),
       ...plans.questions,
     ],
     needs: {
       open: [
+        ...ofFirst.flatMap(({ route, replay, replayedRequests }) =>
+          replay ? { route, replay, evidence: replayedRequests } : [],
+        ),
         ...judged.filter(({ isDoubtful }) => isDoubtful).map(describeDoubt),
         ...routes
           .filter((route) => !paced.has(routeKey(route)) || isRare(route))

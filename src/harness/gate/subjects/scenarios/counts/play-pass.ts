@@ -7,6 +7,7 @@ import type { CountingPass } from '../../../../run/turns.ts';
 import type { RouteNames } from '../../../../links/route-names.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
+import { addressKey } from '../../../../survey/replays.ts';
 import { followPlan, type RoundBatch, type RoundProgress } from '../../../../survey/round-plan.ts';
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
 import type { Surroundings } from '../../../../compare/rounds/experiment.ts';
@@ -15,6 +16,7 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';
 import type { PassReading, PassReadings } from './counted-routes.ts';
+import { listFirstOnlyRoutes } from './first-requests.ts';
 import { listPolls, suspectOwnJobs } from './worker-counts.ts';
 
 export interface PassSurroundings extends Surroundings {
@@ -139,10 +141,12 @@ function shareNames(base: PassReading, head: PassReading, names: readonly RouteN
   const requests = shareRouteNames(base, head, names);
   const unpaced =
     requests.base.unpaced && requests.head.unpaced && shareRouteNames(requests.base.unpaced, requests.head.unpaced, names);
+  const warmUp = shareRouteNames({ single: base.countedWarmUp ?? [] }, { single: head.countedWarmUp ?? [] }, names);
   const jobs = shareRouteNames({ single: base.jobs ?? [] }, { single: head.jobs ?? [] }, names);
   const join = (side: Side): PassReading => ({
     ...requests[side],
     ...(unpaced && { unpaced: unpaced[side] }),
+    countedWarmUp: warmUp[side].single,
     jobs: jobs[side].single,
   });
   return { base: join('base'), head: join('head') };
@@ -196,7 +200,7 @@ export async function playPassApart(
       surroundings,
       repeat(() => pass.playRound(), limit, surroundings),
     );
-    const reading = await pass.read();
+    const reading = await blaming(side, surroundings, replayFirstIterations(pass));
     const ofJobs = await blaming(side, surroundings, sampleJobs(pass, surroundings));
     return { rounds, reading: { ...reading, ...ofJobs }, names: pass.routeNames };
   };
@@ -204,6 +208,16 @@ export async function playPassApart(
   const base = await play('base', FURTHER);
   const head = await play('head', { rounds: base.rounds, ms: Infinity });
   return shareNames(base.reading, head.reading, [base.names, head.names]);
+}
+
+/** Lets new users repeat the routes that only the warm-up has sent, and resolves with the reading after that. */
+async function replayFirstIterations(pass: CountingPass): Promise<PassReading> {
+  const reading = await pass.read();
+  const addresses = listFirstOnlyRoutes({ base: reading, head: reading }).flatMap(({ head }) => head.requests[0]?.address ?? []);
+  if (addresses.length === 0) return reading;
+  for (const address of new Map(addresses.map((each) => [addressKey(each), each])).values())
+    for (let played = 0; played < MIN_REQUESTS; played++) await pass.playRound(undefined, { ...address, isNewUser: true });
+  return pass.read();
 }
 
 async function sampleJobs(
