@@ -102,3 +102,13 @@ test('who finds no benchmarks hears what was looked for, and how to name another
   await rm(join(folder, 'benches'), { recursive: true });
   expect(await whereBenchmarksAre(folder, {})).toBe(looked);
 });
+
+test('finds the file that runs the suites which others export, and no file of a worker thread', async () => {
+  const runner = "const Benchmark = require('benchmark');";
+  await put('benchmarks/dates.js', `${runner} module.exports = () => new Benchmark.Suite().run();`);
+  await put('benchmarks/index.js', "require('./dates.js')();");
+  await put('benchmarks/alone.js', `${runner} new Benchmark.Suite().run();`);
+  await put('benchmarks/all.js', "require('./alone.js');");
+  await put('benchmarks/thread.js', `${runner} const { workerData } = require('node:worker_threads');`);
+  expect(await suiteFiles(folder, undefined)).toEqual(['benchmarks/alone.js', 'benchmarks/dates.js', 'benchmarks/index.js']);
+});

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
-import { type FileKind, kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { type FileKind, kindOf, listRelativeImports, NAMED_BENCHMARK } from './file-kind.ts';
 import { chooseVitest, findRoot, findVitest } from './runners/vitest-project.ts';
 import { askVitest } from './runners/vitest-servers.ts';
 import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
@@ -34,11 +34,18 @@ export async function suiteFiles(project: string, patterns: readonly string[] | 
   if (patterns !== undefined) return modulesOf(project, patterns, DEPENDENCIES);
   const usual = await modulesOf(project, DEFAULT_PATTERNS, BUILT);
   if (usual.length > 0 || configuresBenchmarks(project)) return usual;
-  return (await modulesOf(project, LIKELY_PATTERNS, BUILT)).filter((file) => usesRunner(kindOf(join(project, file))));
+  return (await modulesOf(project, LIKELY_PATTERNS, BUILT)).filter((file) => usesRunner(join(project, file)));
 }
 
-function usesRunner({ is, text }: FileKind): boolean {
+function usesRunner(path: string): boolean {
+  const { is, text } = kindOf(path);
+  // One file may only export its suites, or the runner, and another one run them.
+  if (is === 'unknown') return listRelativeImports(path, text).map(kindOf).some(exportsRunner);
   return is === 'script' || (is === 'vitest' && /(?<![\w.])bench\s*[(.]/.test(text));
+}
+
+function exportsRunner({ is, text }: FileKind): boolean {
+  return is === 'script' && /^export\b|\bexports\b/m.test(text);
 }
 
 async function modulesOf(project: string, patterns: readonly string[], skipped: ReadonlySet<string>): Promise<string[]> {
@@ -96,7 +103,7 @@ export async function benchmarkFiles(
     if (isRunner || usual.includes(file) || files.includes(file)) continue;
     const kind = kindOf(join(project, file));
     if (kind.is === 'unsupported') skipped.push({ file, reason: kind.reason });
-    else if (usesRunner(kind))
+    else if (usesRunner(join(project, file)))
       skipped.push({ file, reason: `it is not in bench/, and not named *.bench.*: add --benchmarks '${file}'` });
   }
   return { files, skipped };

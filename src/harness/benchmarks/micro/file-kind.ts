@@ -30,6 +30,12 @@ export function kindOf(path: string): FileKind {
   const hasDefault =
     !path.endsWith('x') && /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\b|\bexports\.default\b/.test(text);
   if (hasDefault && /\bprepare\b/.test(text) && !text.includes('import.meta.vitest')) return { is: 'suite', text };
+  if (imports.some((name) => SCRIPT_RUNNERS.has(name)) && isThreadOnly(text))
+    return {
+      is: 'unsupported',
+      text,
+      reason: 'it is the code of a worker thread, and needs the data that another file gives it',
+    };
   if (imports.some((name) => SCRIPT_RUNNERS.has(name))) return { is: imports.includes('vitest') ? 'vitest' : 'script', text };
   if (imports.includes('vitest') || text.includes('import.meta.vitest')) return { is: 'vitest', text };
   const runner = imports.find((name) => UNSUPPORTED.has(name)) ?? /\bDeno\.bench\b/.exec(text)?.[0];
@@ -41,6 +47,10 @@ export function kindOf(path: string): FileKind {
     };
   if (usesGlobals(text)) return { is: 'vitest', text };
   return { is: hasDefault ? 'suite' : 'unknown', text };
+}
+
+function isThreadOnly(text: string): boolean {
+  return /\bworkerData\b/.test(text) && !/\bisMainThread\b|\bnew Worker\b/.test(text);
 }
 
 function listImports(text: string): string[] {

@@ -11,6 +11,7 @@ import { breakHardLinks, copyPackages, isSelfContained } from './copy-packages.t
 import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
 import { type Manifest, manifestOf, manifestsBelow, parsed, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
+import { pnpmHasInstalled } from './pnpm-installed.ts';
 import { runInSandbox } from './run-in-sandbox.ts';
 import { TreeError } from './run-in-tree.ts';
 
@@ -19,6 +20,8 @@ interface Manager {
   readonly lockFiles: readonly string[];
   /** Arguments of the install command. They must accept an outdated lock file, which cannot be fixed in an old commit. */
   readonly install: readonly string[];
+  /** Whether the node_modules of a folder matches its lock file. Absent if the manager leaves no record of that. */
+  readonly hasInstalled?: (folder: string, manifests: readonly string[]) => Promise<boolean>;
 }
 
 const NPM: Manager = {
@@ -26,6 +29,7 @@ const NPM: Manager = {
   lockFiles: ['package-lock.json', 'npm-shrinkwrap.json'],
   // A gate under `npm run --silent` inherits a log level that hides why an install failed.
   install: ['install', '--no-audit', '--no-fund', '--prefer-offline', '--include=dev', '--loglevel=error'],
+  hasInstalled: npmHasInstalled,
 };
 
 const MANAGERS: readonly Manager[] = [
@@ -34,6 +38,7 @@ const MANAGERS: readonly Manager[] = [
     name: 'pnpm',
     lockFiles: ['pnpm-lock.yaml'],
     install: ['install', '--no-frozen-lockfile', '--prefer-offline', '--package-import-method=clone-or-copy'],
+    hasInstalled: pnpmHasInstalled,
   },
   { name: 'yarn', lockFiles: ['yarn.lock'], install: ['install'] },
   {
@@ -62,6 +67,8 @@ export interface DependencyOptions {
   readonly project: string;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
+  /** Whether an install that has just failed is tried again without install scripts. Default false. */
+  readonly mayLeaveOutScripts?: () => boolean;
 }
 
 interface Declared {
@@ -135,11 +142,11 @@ async function providePackages(place: string, manifests: readonly string[], opti
   // Without a lock file, copy the checkout's packages first, so that npm keeps their versions where they fit package.json.
   if (manager === NPM && !isLocked) await copy(installed);
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
-  await install(manager, folder, installed, signal);
+  const hasRunScripts = await installOrLeaveOutScripts(manager, folder, installed, options);
   if (existsSync(join(folder, '.pnp.cjs')))
     throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: use Yarn 2 or newer, or turn it off`);
   await linkOutside(declared, options, place);
-  if (kept !== undefined) await keepInstall(kept, (to) => copyPackages(folder, to, manifests, signal));
+  if (kept !== undefined && hasRunScripts) await keepInstall(kept, (to) => copyPackages(folder, to, manifests, signal));
 }
 
 interface FoundInstall {
@@ -156,14 +163,38 @@ async function findInstall(place: string, declared: readonly Declared[], options
   const manifests = declared.map((each) => each.place);
   const { manager, isLocked } = await managerOf(folder);
   if (!isLocked) return {};
-  if (manager === NPM) {
-    const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
-    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return { source: installed };
-  }
+  if ((await hasSameInputs(folder, installed, declared)) && (await manager.hasInstalled?.(installed, manifests)) === true)
+    return { source: installed };
   const inputs = await reusableInputs(folder, declared);
   if (inputs === undefined) return {};
   const kept = await keptInstallPath(checkout, [manager.name, place, inputs], signal);
   return { kept, source: (await useKeptInstall(kept)) ? kept : undefined };
+}
+
+/** Whether an install would give a tree and the checkout the same packages, and nothing else. */
+async function hasSameInputs(folder: string, installed: string, declared: readonly Declared[]): Promise<boolean> {
+  const manifests = declared.map(({ place }) => place);
+  return (
+    !declared.some(hasInstallScript) && isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests))
+  );
+}
+
+/**
+ * Returns the checkout's folder if a tree without a lock file can use its packages. They may be outdated, which is harmless only if
+ * all trees use them.
+ */
+async function findUnlockedInstall(
+  place: string,
+  declared: readonly Declared[],
+  { tree, checkout }: DependencyOptions,
+): Promise<string | undefined> {
+  const folder = join(tree, place);
+  const installed = join(checkout, place);
+  if ((await managerOf(folder)).isLocked) return undefined;
+  const manifest = await manifestOf(folder);
+  const names = ['dependencies', 'devDependencies'].flatMap((field) => Object.keys(manifest[field] ?? {}));
+  const isComplete = names.every((name) => existsSync(join(installed, 'node_modules', name)));
+  return isComplete && (await hasSameInputs(folder, installed, declared)) ? installed : undefined;
 }
 
 /**
@@ -177,7 +208,8 @@ export async function shareDependencies(trees: readonly DependencyOptions[]): Pr
     const root = await packageRoot(tree, project);
     if (root === undefined || lstatSync(join(tree, root, 'node_modules'), { throwIfNoEntry: false })) return false;
     const places = await manifestsBelow(join(tree, root), signal);
-    const { source } = await findInstall(root, await declarationsOf(join(tree, root), places), options);
+    const declared = await declarationsOf(join(tree, root), places);
+    const source = (await findInstall(root, declared, options)).source ?? (await findUnlockedInstall(root, declared, options));
     if (source === undefined || !isSelfContained(join(source, 'node_modules'))) return false;
     const hasOwnPackages = (place: string): boolean =>
       [source, join(checkout, root)].some((folder) => existsSync(join(folder, place, 'node_modules')));
@@ -277,6 +309,27 @@ async function managerOf(folder: string): Promise<{ readonly manager: Manager; r
   for (const manager of [...(named ? [named] : []), ...MANAGERS])
     for (const file of manager.lockFiles) if (existsSync(join(folder, file))) return { manager, isLocked: true };
   return { manager: named ?? NPM, isLocked: false };
+}
+
+/** Resolves with whether the install scripts have run. They often fail for reasons of their own: they download data, or set up git hooks. */
+async function installOrLeaveOutScripts(
+  manager: Manager,
+  folder: string,
+  installed: string,
+  { signal, mayLeaveOutScripts }: DependencyOptions,
+): Promise<boolean> {
+  try {
+    await install(manager, folder, installed, signal);
+    return true;
+  } catch (error) {
+    if (!(error instanceof TreeError) || mayLeaveOutScripts?.() !== true) throw error;
+    const withoutScripts = { ...manager, install: [...manager.install, '--ignore-scripts'] };
+    await install(withoutScripts, folder, installed, signal).catch(() => {
+      signal.throwIfAborted();
+      throw error;
+    });
+    return false;
+  }
 }
 
 async function install({ name, install: args }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {

@@ -339,6 +339,49 @@ test.each([{ scripts: { postinstall: 'patch-package' } }, { dependencies: { dep:
   },
 );
 
+/** Lets npm fail where the lock file says so, unless it leaves out the install scripts. */
+function withFailingScript(lock: string): void {
+  withOwnNpm(lock);
+  const fail = 'case "$*" in *--ignore-scripts) ;; *) ! grep -q fails package-lock.json ;; esac';
+  put('node_modules/.bin/npm', `${readFileSync(join(repository.folder, 'node_modules/.bin/npm'), 'utf8')}; ${fail}`);
+}
+
+test('install scripts that fail in BASE are left out, and such an install is not kept', async () => {
+  withFailingScript('fails');
+  expect(await installedBy('HEAD')).toEqual(['fails', 'fails', 4]);
+  await using cleanup = new AsyncDisposableStack();
+  expect((await prepare('HEAD', undefined, cleanup)).isolation.warnings).toEqual([
+    expect.stringContaining('without their scripts'),
+  ]);
+});
+
+test('an install script that fails only in HEAD fails the gate', async () => {
+  withFailingScript('works');
+  withFailingScript('fails');
+  await expect(installedBy('HEAD~1')).rejects.toThrow(/^npm install .* failed in .*head/);
+});
+
+const PNPM_LOCK = 'importers:\n  .:\n    dependencies:\n      dep:\n        specifier: ^1.0.0\npackages:\n';
+
+test.for([
+  ['no lock file', {}, '^1.0.0', true],
+  ['no lock file, and another range in HEAD', {}, '^2.0.0', false],
+  ["pnpm's lock file", { 'pnpm-lock.yaml': PNPM_LOCK, 'node_modules/.pnpm/lock.yaml': PNPM_LOCK }, '^1.0.0', true],
+  ["pnpm's newer lock file", { 'pnpm-lock.yaml': PNPM_LOCK, 'node_modules/.pnpm/lock.yaml': 'older' }, '^1.0.0', false],
+])("with %s, the checkout's packages may spare an install", async ([, files, range, isSpared]) => {
+  put('.gitignore', 'node_modules\n');
+  put('package.json', { dependencies: { dep: '^1.0.0' } });
+  put('node_modules/dep/package.json', { name: 'dep', version: '1.0.0' });
+  for (const [name, text] of Object.entries(files)) put(name, text);
+  commit();
+  put('package.json', { dependencies: { dep: range } });
+  const abort = new AbortController();
+  const onStep = (step: string) => step.startsWith('installing') && abort.abort();
+  await using cleanup = new AsyncDisposableStack();
+  await prepare('HEAD', undefined, cleanup, { onStep, signal: abort.signal }).catch(() => {});
+  expect(!abort.signal.aborted).toBe(isSpared && ('pnpm-lock.yaml' in files || findMountProblem() === undefined));
+});
+
 test('--prepare runs the programs of its own commit', async () => {
   for (const version of [1, 2]) {
     put('bin/make-shop', `#!/bin/sh\nprintf ${version} > built`);

@@ -54,6 +54,8 @@ export interface TreeOptions extends Measured {
   readonly onNote?: (note: string) => void;
 }
 
+const WITHOUT_SCRIPTS = 'An install script fails in BASE, so the packages were installed without their scripts.';
+
 type Isolation = Pick<Gate, 'unhonoured' | 'warnings' | 'packages'>;
 
 export interface Trees {
@@ -103,8 +105,12 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const installs =
     (await needsNodePackages(options, trees)) &&
     !(onlyReadsPackages(options) && (await shareDependencies([trees.base, trees.head].map(packagesOf))));
+  let areScriptsBroken = false;
+  // A script that fails only in HEAD is a fault of the change. A service may need its scripts in ways that show only as wrong times.
+  const mayLeaveOutScripts = (side: 'base' | 'head'): boolean =>
+    (areScriptsBroken ||= side === 'base' && (options.scenarios ?? []).length === 0);
   const installAndBuild = async (side: 'base' | 'head'): Promise<undefined> => {
-    if (installs) await provideDependencies(packagesOf(trees[side]));
+    if (installs) await provideDependencies({ ...packagesOf(trees[side]), mayLeaveOutScripts: () => mayLeaveOutScripts(side) });
     if (options.prepare !== undefined) {
       await build(options.prepare, side, trees[side], { ...options, checkout: root });
       await breakHardLinks(trees[side].folder, signal);
@@ -120,6 +126,7 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   };
   const baseFailure = pythonFailure ?? (await installAndBuild('base').catch(excuse));
   await installAndBuild('head');
+  if (areScriptsBroken) isolation.warnings = [...(isolation.warnings ?? []), WITHOUT_SCRIPTS];
   // Where both builds have left the same server, that of HEAD counts.
   for (const sandbox of [sandboxes.head, sandboxes.base]) await sandbox.publishServers();
   // The process of a benchmark starts without a wait, so its sandbox must be open.

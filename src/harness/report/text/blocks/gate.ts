@@ -73,8 +73,10 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
   ];
 }
 
-/** Whether a change passes, has no cause, and is a cost or too small to show in its rounded values. The page has such rows. */
-function isInvisible({ direction, base, head, isCost, causes = [] }: Change): boolean {
+/** Whether a row says nothing in the terminal, such as a change that is too small to show in its rounded values. The page has it. */
+function isInvisible({ direction, base, head, isCost, subject, causes = [] }: GateChange): boolean {
+  // A regression has ended the gate before the first round of this benchmark.
+  if (subject.overtaken === true && subject.kind !== 'scenario' && subject.first.rounds.length === 0) return true;
   // A cluster has dozens of costs.
   if (isCost === true && direction === 'none') return true;
   return direction === 'small' && base.text === head.text && causes.length === 0;
