@@ -8,11 +8,13 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Family } from './exposition.ts';
 import { shownLabels } from './hidden-labels.ts';
 import type { Sample } from './sample-line.ts';
+import { type StepRun, type ValueChange, ValueSteps } from './value-steps.ts';
 
 export const METRICS_FILE = 'metrics.jsonl';
 
 const FORMAT = 'windtunnel-metrics';
-const VERSION = 1;
+/** Version 1 has no `steps`. */
+const VERSION = 2;
 
 export interface RecordLimits {
   /** Maximum size of the file. Nothing more is recorded once it is reached. */
@@ -53,9 +55,12 @@ export interface ScrapeLine {
   /** Why the scrape failed. */
   readonly problem?: string;
   /** Series that changed, with their values and new exemplars. */
-  readonly changed?: readonly (readonly [series: number, value: number | string, exemplar?: string])[];
+  readonly changed?: readonly ValueChange[];
   readonly gone?: readonly number[];
 }
+
+/** In the file, the changes of whole numbers are steps. */
+type StoredLine = RecordLine | (ScrapeLine & { readonly steps: readonly StepRun[] });
 
 /** A damaged metrics record, or another file. */
 export class MetricsRecordError extends ExpectedError {
@@ -63,6 +68,7 @@ export class MetricsRecordError extends ExpectedError {
 }
 
 interface TargetState {
+  readonly values: ValueSteps;
   atMs: number;
   /** The series of the target's last scrape, in the order in which the target listed them. */
   order: SeriesState[];
@@ -105,7 +111,7 @@ export class MetricsRecorder {
   /** Returns the position of the target, for `scraped`. */
   addTarget(target: TargetName): number {
     this.#write({ target });
-    return this.#targets.push({ atMs: 0, order: [], present: new Map(), series: 0, seriesCharacters: 0 }) - 1;
+    return this.#targets.push({ values: new ValueSteps(), atMs: 0, order: [], present: new Map(), series: 0, seriesCharacters: 0 }) - 1;
   }
 
   lived(target: number, event: 'exited' | 'started', at: number): void {
@@ -124,7 +130,7 @@ export class MetricsRecorder {
     const before = state.order;
     state.order = [];
     if (answer === undefined || 'problem' in answer) return this.#failed(state, { at, of: target, ...answer });
-    const changed: [number, number | string, string?][] = [];
+    const changed: ValueChange[] = [];
     for (const family of answer.families) {
       for (const { name, labels, value, exemplar } of family.samples) {
         // A series usually has the same position as in the previous scrape. Trying that position first saves a lookup.
@@ -141,7 +147,7 @@ export class MetricsRecorder {
     const gone = before.filter((last) => last.atMs !== at).map(({ series }) => series);
     for (const series of gone) state.present.delete(series);
     const took = Math.round(answer.tookMs * 1_000) / 1_000;
-    this.#write({ at, of: target, took, changed, ...(gone.length > 0 && { gone }) });
+    this.#write({ at, of: target, took, ...state.values.encode(changed), ...(gone.length > 0 && { gone }) });
   }
 
   /** Resolves when everything is on disk that could be written. */
@@ -189,7 +195,7 @@ export class MetricsRecorder {
     return at;
   }
 
-  #write(line: RecordLine): void {
+  #write(line: StoredLine): void {
     if (this.#problem !== undefined || this.#stream.writableEnded) return;
     const text = `${JSON.stringify(line)}\n`;
     this.#bytes += Buffer.byteLength(text);
@@ -216,6 +222,7 @@ export interface MetricsRecord {
 /** Yields the lines of a metrics record. Skips an incomplete last line, which a killed run leaves. @throws MetricsRecordError */
 export async function* recordLines(path: string): AsyncGenerator<RecordLine> {
   let [rest, count] = ['', 0];
+  const values = new Map<number, ValueSteps>();
   for await (const chunk of createReadStream(path, 'utf8') as AsyncIterable<string>) {
     const lines = chunk.split('\n');
     lines[0] = rest + lines[0];
@@ -223,7 +230,11 @@ export async function* recordLines(path: string): AsyncGenerator<RecordLine> {
     for (const text of lines) {
       const line = parseLine(text, path, count);
       if (count++ === 0) checkHead(line, path);
-      else yield line;
+      else if ('steps' in line) {
+        const { steps, ...scrape } = line;
+        const ofTarget = values.getOrInsertComputed(scrape.of, () => new ValueSteps());
+        yield { ...scrape, changed: ofTarget.decode(scrape.changed ?? [], steps) };
+      } else yield line;
     }
   }
   if (count === 0) checkHead(undefined, path);
@@ -234,9 +245,9 @@ function checkHead(head: RecordLine | undefined, path: string): void {
     throw new MetricsRecordError(
       `${path} is not a metrics record: its first line lacks "format": "${FORMAT}". Restore the file, or repeat the run`,
     );
-  if (head.version !== VERSION)
+  if (head.version !== 1 && head.version !== VERSION)
     throw new MetricsRecordError(
-      `${path} has version ${head.version}, and this Windtunnel reads version ${VERSION}. Read it with the version of Windtunnel that wrote it`,
+      `${path} has version ${head.version}, and this Windtunnel reads the versions up to ${VERSION}. Read it with the version of Windtunnel that wrote it`,
     );
 }
 
@@ -252,9 +263,9 @@ export async function readMetricsRecord(path: string): Promise<MetricsRecord> {
   };
 }
 
-function parseLine(line: string, path: string, at: number): RecordLine {
+function parseLine(line: string, path: string, at: number): StoredLine {
   try {
-    return JSON.parse(line.trim()) as RecordLine;
+    return JSON.parse(line.trim()) as StoredLine;
   } catch (error) {
     throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${errorMessage(error)}. Restore the file, or repeat the run`, {
       cause: error,
