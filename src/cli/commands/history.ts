@@ -1,6 +1,7 @@
 // `windtunnel history`: shows all recorded results as series over time.
 
 import { join } from 'node:path';
+import { z } from 'zod';
 import { listCommitsSince, readCommitGraph } from '../../harness/compare/trends/commit-graph.ts';
 import { commitOf, type Recorded, trendsOf } from '../../harness/compare/trends/trends.ts';
 import { readRecorded } from '../../harness/benchmarks/formats/recording.ts';
@@ -9,6 +10,7 @@ import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
 import { judgeQuestions } from '../../harness/verdict/questions.ts';
 import { renderSince, renderTrends } from '../../harness/report/text/comparison/trends-text.ts';
+import { runSchema } from '../../harness/result/schema.ts';
 import { ResultError } from '../../harness/result/storage/error.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { listRuns } from '../../harness/result/storage/find.ts';
@@ -20,6 +22,8 @@ import { type LoadedResults, readEach, SKIP_OPTION, unifyIds } from '../recorded
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const HISTORY_PAGE = 'history.html';
+/** From about this many results on, compiling their parser takes less time than it saves. */
+const MANY_RUNS = 20;
 const FORMATS = ['text', 'json'] as const;
 
 const OPTIONS = {
@@ -121,5 +125,6 @@ async function readAll(root: string): Promise<LoadedResults> {
       'missing',
       `no results in ${root} yet: record one with npx --no-install windtunnel run, or name another folder with --results`,
     );
-  return readEach<Recorded>([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
+  const parser = ofRuns.length < MANY_RUNS ? runSchema : z.compile(runSchema);
+  return readEach<Recorded>([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path, parser) : readGate(path)));
 }

@@ -19,7 +19,7 @@ const DEVIATIONS = 3;
 /** The seed is fixed, so that the same results always have the same changes. */
 const SEED = 1;
 
-/** Only the latest points are kept: older ones say little, and the search for change points takes quadratic time. */
+/** Only the latest points are kept: older ones say little, and slow the search for change points down. */
 const MAX_POINTS = 200;
 
 export type GrowingTrend = Omit<Trend, 'band' | 'changes' | 'points'> & {

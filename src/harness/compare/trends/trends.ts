@@ -84,11 +84,10 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
   const results: Trends['results'] = [];
   const measured: MeasuredResult[] = [];
   const scenarios: PlacedScenario[] = [];
-  const series = new Map<string, GrowingTrend>();
-  const latestFacts = new Map<string, MachineFacts>();
+  const series: GrowingTrend[] = [];
+  const byMetric = new Map<string, SeriesState[]>();
   // Reference speed of each machine: the first one that was measured on it (see yardstick.ts).
   const speeds = new Map<number, Speed>();
-  const variants = new Map<string, number>();
   const formerIds = new Map(runs.flatMap(formerIdsOf));
   const rename = makeCommonNames(runs.flatMap((run) => (run.schema === 'foreign' ? run.figures : [])));
   for (const { result, branch } of placeResults(origins, graph)) {
@@ -104,39 +103,36 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     if (run.schema === 'windtunnel-run')
       for (const scenario of run.scenarios)
         if (scenario.status === 'complete') scenarios.push({ scenario, machine: own, branch });
-    for (const { value, samples, condition = '', counts, formerLabels = [], ...what } of readings) {
-      const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
-      if (
-        ![what.metric, formerMetric, ...formerLabels, what.label ?? ''].some((each) =>
-          each.toLowerCase().includes(metric.toLowerCase()),
-        )
-      )
-        continue;
+    const name = nameOf(run);
+    const changesSince = new Map<MachineFacts, string[]>();
+    for (const reading of readings) {
+      if (metric !== '' && !isNamed(reading, metric, formerIds)) continue;
+      const { value, samples, condition = '', counts, tolerance } = reading;
       const machine =
         counts === undefined || run.schema === 'foreign' ? own : machines.addCounting(countingFingerprintOf(run.environment));
-      const name = JSON.stringify([machine, what.metric, branch]);
-      const key = JSON.stringify([name, condition]);
-      if (!series.has(key)) {
-        const variant = (variants.get(name) ?? 0) + 1;
-        variants.set(name, variant);
-        series.set(key, { ...what, machine, variant, ...(branch !== undefined && { branch }), points: [], counts: [] });
+      const ofMetric = byMetric.getOrInsertComputed(reading.metric, () => []);
+      const variants = ofMetric.filter(({ trend }) => trend.machine === machine && trend.branch === branch);
+      let state = variants.find((each) => each.condition === condition);
+      if (state === undefined) {
+        state = { trend: beginSeries(reading, { machine, variant: variants.length + 1 }, branch), condition, facts };
+        ofMetric.push(state);
+        series.push(state.trend);
       }
-      if (what.tolerance !== undefined) Object.assign(series.get(key) ?? {}, { tolerance: what.tolerance });
-      const machineChanges = describeMachineChanges(latestFacts.get(key) ?? facts, facts);
-      latestFacts.set(key, facts);
-      series.get(key)?.points.push({
-        ...nameOf(run),
-        value,
-        ...(samples && { samples }),
-        ...(machineChanges.length > 0 && { machineChanges }),
-      });
-      if (counts !== undefined) series.get(key)?.counts.push(counts);
+      const { trend } = state;
+      if (tolerance !== undefined) trend.tolerance = tolerance;
+      const point: TrendPoint = { id: name.id, startedAt: name.startedAt, value };
+      if (name.commit !== undefined) point.commit = name.commit;
+      if (samples) point.samples = samples;
+      const machineChanges = changesSince.getOrInsertComputed(state.facts, (before) => describeMachineChanges(before, facts));
+      if (machineChanges.length > 0) point.machineChanges = machineChanges;
+      state.facts = facts;
+      trend.points.push(point);
+      if (counts !== undefined) trend.counts.push(counts);
     }
   }
   const commits = new Set(results.flatMap(({ commit }) => commit ?? []));
   const unknownCommits = [...commits].filter((commit) => !graph.hashes.has(commit)).length;
-  const hasSeries = ({ scenario }: PlacedScenario): boolean =>
-    [...series.values()].some((each) => each.metric.startsWith(`${scenario.name} `));
+  const hasSeries = ({ scenario }: PlacedScenario): boolean => series.some((each) => each.metric.startsWith(`${scenario.name} `));
   const notes = describeLinkChanges(scenarios.filter(hasSeries));
   const trends: Trends = {
     schema: 'windtunnel-history',
@@ -149,11 +145,31 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     falseRate: FALSE_RATE,
     leastPoints: MIN_POINTS,
     // Most requests never fail, and many make no calls.
-    series: [...series.values()]
+    series: series
       .filter(({ quantity, cost, points }) => (quantity ?? cost) === undefined || points.flatMap(listValues).some(Boolean))
       .map(findLevels),
   };
   return { trends, measured };
+}
+
+interface SeriesState {
+  readonly trend: GrowingTrend;
+  readonly condition: string;
+  /** The machine of its latest point. */
+  facts: MachineFacts;
+}
+
+function beginSeries(
+  { value: _value, samples: _samples, condition: _condition, counts: _counts, formerLabels: _labels, ...what }: TrendReading,
+  place: Pick<Trend, 'machine' | 'variant'>,
+  branch: string | undefined,
+): GrowingTrend {
+  return { ...what, ...place, ...(branch !== undefined && { branch }), points: [], counts: [] };
+}
+
+function isNamed({ metric, label = '', formerLabels = [] }: TrendReading, text: string, formerIds: Map<string, string>): boolean {
+  const formerMetric = metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
+  return [metric, formerMetric, ...formerLabels, label].some((each) => each.toLowerCase().includes(text.toLowerCase()));
 }
 
 function describeAttempt(run: Run | Recording): Pick<MeasuredResult, 'selection' | 'subjects'> {

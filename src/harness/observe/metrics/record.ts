@@ -111,7 +111,9 @@ export class MetricsRecorder {
   /** Returns the position of the target, for `scraped`. */
   addTarget(target: TargetName): number {
     this.#write({ target });
-    return this.#targets.push({ values: new ValueSteps(), atMs: 0, order: [], present: new Map(), series: 0, seriesCharacters: 0 }) - 1;
+    return (
+      this.#targets.push({ values: new ValueSteps(), atMs: 0, order: [], present: new Map(), series: 0, seriesCharacters: 0 }) - 1
+    );
   }
 
   lived(target: number, event: 'exited' | 'started', at: number): void {

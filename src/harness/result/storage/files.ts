@@ -65,9 +65,10 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
 /**
  * Reads and validates a run.json.
  * @param path the file or its folder
+ * @param parser the schema, which a reader of many runs compiles first
  * @throws ResultError missing, empty, truncated, not-json, not-a-result, older-schema, newer-schema or invalid
  */
-export async function readRun(path: string): Promise<Run> {
+export async function readRun(path: string, parser: typeof runSchema = runSchema): Promise<Run> {
   const file = await runFile(path);
   const value = parseJson(await readSavedText(file), file);
   const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
@@ -91,7 +92,7 @@ export async function readRun(path: string): Promise<Run> {
       `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: run it again, or read it with the version that wrote it`,
     );
   }
-  const checked = runSchema.safeParse(value);
+  const checked = parser.safeParse(value);
   if (checked.success) return checked.data;
   throw new ResultError(
     'invalid',
