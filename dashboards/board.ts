@@ -41,6 +41,8 @@ export interface Row {
    * Default: the next id.
    */
   readonly firstId?: number;
+  /** Id of the row, if it continues the numbers of another. `firstId` is then that of the panel before its first. */
+  readonly id?: number;
 }
 
 export interface BoardOptions {
@@ -96,7 +98,7 @@ function finishPanels(
       row = following.shift();
       id = row?.firstId ?? id;
     }
-    panel.id = id;
+    panel.id = panel.type === 'row' ? (row?.id ?? id) : id;
     if ('targets' in panel) explainEmptiness(panel, row?.whyEmpty ?? whyEmpty);
   }
 }

@@ -21,7 +21,7 @@ import { networkRow } from './network-row.ts';
 import { errorTable, requestTable } from './request-tables.ts';
 import { REQUEST_TIME as RESPONSE, REQUESTS, runFigures } from './run-figures.ts';
 import { lastInRange, lastKept, ofShownRuns } from './run-queries.ts';
-import { evidenceRow, verdictRow } from './verdict-row.ts';
+import { evidenceRow, reasonRow, verdictRow } from './verdict-row.ts';
 
 const OPERATIONS = 'distributed_load_operations_total';
 const SUCCEEDED = `${HARNESS},outcome="ok"`;
@@ -59,10 +59,51 @@ export const home = board({
         stat(tile('Errors', 'Share of the requests that failed, or whose outcome is not known.', 'percentunit', TOTAL.errors)),
         stat(tile('p50', 'Median response time of successes.', 's', TOTAL.p50)),
         stat(tile('p99', 'Response time of successes at the 99th percentile.', 's', TOTAL.p99)),
-        requestTable,
-        errorTable,
       ],
     },
+    {
+      title: 'Latency',
+      firstId: 13,
+      whyEmpty: 'No request succeeded in this time range.',
+      panels: [
+        graph({
+          title: 'Response time',
+          description: 'Of requests that succeeded, with their waits in the client.',
+          unit: 's',
+          queries: [50, 95, 99].map(percentile),
+        }),
+        graph({
+          title: 'p99 by request',
+          description: 'Response time of successes at the 99th percentile.',
+          unit: 's',
+          queries: [{ expr: quantile(0.99, RESPONSE, HARNESS, BY_NAME), legend }],
+        }),
+        heatmap({
+          title: 'Distribution of response times',
+          description: 'Successes by how long they took. Two bands are two kinds of responses.',
+          unit: 's',
+          queries: [{ expr: `sum by (le) (increase(${RESPONSE}_bucket{${HARNESS}}[$__rate_interval]))`, legend: '{{le}}' }],
+        }),
+        graph({
+          title: 'Traces',
+          description:
+            'The p99 of operations, or of whole iterations. After the run, each point is a kept trace, and opens it in Jaeger until Jaeger restarts.',
+          unit: 's',
+          width: 24,
+          queries: [
+            { expr: quantile(0.99, 'distributed_load_response_time_seconds', HARNESS, []), legend: 'p99', exemplars: true },
+          ],
+        }),
+      ],
+    },
+    {
+      title: 'Requests',
+      id: 131,
+      firstId: 5,
+      whyEmpty: 'No request ended, or none succeeded.',
+      panels: [requestTable, errorTable],
+    },
+    reasonRow,
     evidenceRow,
     {
       title: 'Load and errors',
@@ -106,41 +147,7 @@ export const home = board({
         }),
       ],
     },
-    {
-      title: 'Latency',
-      whyEmpty: 'No request succeeded in this time range.',
-      panels: [
-        graph({
-          title: 'Response time',
-          description: 'Of requests that succeeded, with their waits in the client.',
-          unit: 's',
-          queries: [50, 95, 99].map(percentile),
-        }),
-        graph({
-          title: 'p99 by request',
-          description: 'Response time of successes at the 99th percentile.',
-          unit: 's',
-          queries: [{ expr: quantile(0.99, RESPONSE, HARNESS, BY_NAME), legend }],
-        }),
-        heatmap({
-          title: 'Distribution of response times',
-          description: 'Successes by how long they took. Two bands are two kinds of responses.',
-          unit: 's',
-          queries: [{ expr: `sum by (le) (increase(${RESPONSE}_bucket{${HARNESS}}[$__rate_interval]))`, legend: '{{le}}' }],
-        }),
-        graph({
-          title: 'Traces',
-          description:
-            'The p99 of operations, or of whole iterations. After the run, each point is a kept trace, and opens it in Jaeger until Jaeger restarts.',
-          unit: 's',
-          width: 24,
-          queries: [
-            { expr: quantile(0.99, 'distributed_load_response_time_seconds', HARNESS, []), legend: 'p99', exemplars: true },
-          ],
-        }),
-      ],
-    },
-    dependencyRow,
+    { ...dependencyRow, firstId: 18 },
     { title: 'Phases and faults', panels: [phaseStates(), faultStates()] },
     {
       title: 'Members',

@@ -69,7 +69,7 @@ function resultTable(
 }
 
 /** Returns the verdict, the run that is shown, and its reasons. @param uid of the dashboard that they stand in */
-export function verdictPanels(uid: string): Builder<Panel>[] {
+export function verdictPanels(uid: string): [Builder<Panel>, Builder<Panel>, Builder<Panel>] {
   const links = [linkToRun('Show this run at its own time range', uid)];
   const columns: Column[] = [
     { label: 'run', links, width: 255 },
@@ -155,11 +155,16 @@ const traceTable = resultTable(
   { head: 'response time', unit: 's', width: 130 },
 );
 
-export const verdictRow: Row = {
-  title: 'Verdict',
-  firstId: 100,
+const [verdict, shownRun, ...reasons] = verdictPanels('windtunnel-home');
+
+export const verdictRow: Row = { title: 'Verdict', firstId: 100, panels: [verdict, shownRun] };
+
+export const reasonRow: Row = {
+  title: 'Reasons, thresholds and findings',
+  id: 130,
+  firstId: 102,
   panels: [
-    ...verdictPanels('windtunnel-home'),
+    ...reasons,
     resultTable(
       'distributed_result_judgement_rank',
       [
