@@ -78,8 +78,10 @@ function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error instanceof ExpectedError) return error.message;
   if (process.env['WINDTUNNEL_DEBUG'] !== undefined) return error.stack ?? error.message;
-  const { code } = error as NodeJS.ErrnoException;
+  const { code, path } = error as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return `the disk is full (${error.message}). Free some space, or choose other folders with --results and TMPDIR`;
+  if ((code === 'EROFS' || code === 'EACCES' || code === 'EPERM') && path !== undefined)
+    return `${path} ${code === 'EROFS' ? 'is on a read-only file system' : 'may not be used by this user'} (${error.message}). Change its permissions, or choose other folders with --results and TMPDIR`;
   return `unexpected error: ${error.message}\nRun the command again with WINDTUNNEL_DEBUG=1 to see the stack. If it points to your own code, fix that. Otherwise report it as a bug in Windtunnel, with the command and the stack.`;
 }

@@ -1,5 +1,6 @@
 // `windtunnel init SYSTEM LOAD`: writes the scenario that the other commands would run with the same arguments.
 
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { existsSync } from 'node:fs';
 import { EXIT, ExpectedError, UsageError } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
@@ -19,6 +20,11 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
   const missing = system.kind === 'compose' ? system.files.find((path) => !existsSync(path)) : undefined;
   if (missing !== undefined)
     throw new UsageError(`there is no file ${missing}: give the path of your compose file, starting from the current folder`);
+  const empty =
+    system.kind === 'compose' &&
+    system.files.length > 0 &&
+    system.files.every((path) => !/^\s*[^#\s]/m.test(readSavedTextSync(path)));
+  if (empty) throw new UsageError(`${system.files.join(', ')} has no services: add them, or name another compose file`);
   const options = { isTypeScript: file.endsWith('ts'), say: printNote, maySplit: true };
   const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'unusable' }).catch(async (error: unknown) => {
     const canSkipTrial = error instanceof ExpectedError && error.exitCode !== EXIT.interrupted;

@@ -86,7 +86,7 @@ export function readRecording(content: string, file: string): Recording {
   const main = wanted.find(isPage) ?? wanted[0];
   if (main === undefined)
     throw new UsageError(
-      `${file} has no request to repeat: static files and failed requests are left out. Record a visit that loads a page or calls an API`,
+      `${file} has no request to repeat: static files, beacons, preflights, WebSockets and requests without a response are left out. Record a visit that loads a page or calls an API`,
     );
   // Keep the requests to every site that the user has opened or logged in to, such as an identity provider.
   const opened = wanted.filter(

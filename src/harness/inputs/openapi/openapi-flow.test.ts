@@ -187,6 +187,14 @@ test('bodies fit their schema, and fields that may have to be unique differ betw
   ]);
 });
 
+test('a period ends after its start, and a required map has an entry', async () => {
+  const [day, time] = ['date', 'date-time'].map((format) => ({ ...STRING, format }));
+  const prices = { type: 'object', additionalProperties: INTEGER };
+  const schema = object({ startDate: day, endDate: day, valid_from: time, valid_to: time, prices });
+  const sent = (await run(documentOf({ '/stays': creates(schema) }))).requests[0].json();
+  expect([sent.startDate < sent.endDate, sent.valid_from < sent.valid_to, sent.prices]).toEqual([true, true, { sample: 1 }]);
+});
+
 test('examples are sent, without fields that are read-only', async () => {
   const schema = object({ name: STRING, age: INTEGER, created: { ...STRING, readOnly: true } });
   const parameters = [

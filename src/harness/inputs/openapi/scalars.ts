@@ -42,6 +42,15 @@ const BY_FORMAT = new Map([
   ['byte', 'c2FtcGxl'],
 ]);
 
+/** Servers refuse a period that does not end after its start. */
+const ENDS = new Map([
+  ['date', '2030-01-16'],
+  ['date-time', '2030-01-16T13:00:00Z'],
+  ['time', '13:00:00Z'],
+]);
+const END_WORD =
+  /^(ends?|ended|ending|to|until|till|before|finish(ed)?|stop|out|checkout|expires?|expiry|expiration|due|deadline|max|lte?)$/;
+
 const CALL = new Script('work()');
 
 export class Scalars {
@@ -54,6 +63,7 @@ export class Scalars {
     const [format, pattern] = [formatOf(name, keywords), asText(keywords['pattern'])];
     const isBase64 = /base64/i.test(asText(keywords['description']) + asText(keywords['contentEncoding']));
     const readable =
+      (isEnd(name) ? ENDS.get(format) : undefined) ??
       BY_FORMAT.get(isBase64 ? 'byte' : format) ??
       ['sample', ...splitWords(name)].join('-').padEnd(minLength, '-text').slice(0, maxLength).replace(/-$/, 's');
     const isSpecial = ['uuid', 'duration', 'json-pointer'].includes(format);
@@ -152,6 +162,10 @@ export class Scalars {
       throw new LeftOutError(`the pattern ${asText(keywords['pattern'])} takes too long to match; simplify it in the document`);
     }
   }
+}
+
+function isEnd(name: string): boolean {
+  return splitWords(name).some((word) => END_WORD.test(word));
 }
 
 function formatOf(name: string, keywords: JsonObject): string {

@@ -206,6 +206,14 @@ export class ValueWriter {
         ...[...others.filter(isProse), ...others.filter((name) => !isProse(name))].slice(0, Math.min(missing, MAX_VALUES)),
       );
     }
+    // Servers often refuse an empty map too.
+    if (
+      names.length === 0 &&
+      example === undefined &&
+      isObject(keywords['additionalProperties']) &&
+      keywords['maxProperties'] !== 0
+    )
+      for (let at = 1; at <= Math.min(Math.max(missing, 1), MAX_VALUES); at++) names.push(at === 1 ? 'sample' : `sample${at}`);
     // A password and its confirmation must be equal.
     const passwords = names.filter(
       (name) => isPasswordName(name) && /^(string)?$/.test(flatten(name).type) && findGiven(name, '', depth + 1) === undefined,

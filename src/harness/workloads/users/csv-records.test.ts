@@ -21,7 +21,7 @@ function readWithLibrary(text: string, { delimiter, trims }: Dialect): string[][
     relax_column_count: true,
     relax_quotes: true,
   };
-  return parse(text, options).map((cells) => cells.map((cell) => cell.replaceAll(/\r\n?/g, '\n')));
+  return parse(text, options);
 }
 
 test('random texts have the records that csv-parse finds, or both refuse them', () => {

@@ -80,8 +80,7 @@ export class RecordReader {
       else {
         this.at = at + 1;
         const text = bytes.toString('utf8', start, at);
-        // Normalize line breaks inside a value to LF, whatever line endings the file has.
-        return isPlain ? text : text.replaceAll('""', '"').replaceAll(/\r\n?/g, '\n');
+        return isPlain ? text : text.replaceAll('""', '"');
       }
       isPlain = false;
     }

@@ -71,7 +71,7 @@ describe('CSV', () => {
 
   test('keeps values as they are', () => {
     expect(rows('a,b\n" x ","1\r\n2"\n5" disk, y\n')).toEqual([
-      { a: ' x ', b: '1\n2' },
+      { a: ' x ', b: '1\r\n2' },
       { a: '5" disk', b: ' y' },
     ]);
     expect(rows('term\nred;green\nblue\n')).toEqual([{ term: 'red;green' }, { term: 'blue' }]);
