@@ -1,12 +1,14 @@
 // `windtunnel history`: shows all recorded results as series over time.
 
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { listCommitsSince, readCommitGraph } from '../../harness/compare/trends/commit-graph.ts';
 import { commitOf, type Recorded, trendsOf } from '../../harness/compare/trends/trends.ts';
 import { readRecorded } from '../../harness/benchmarks/formats/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
-import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';
+import type { Trends } from '../../harness/result/documents/trends.ts';
+import { renderTrendsPage, type TrendLinks } from '../../harness/report/page/trends-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
 import { judgeQuestions } from '../../harness/verdict/questions.ts';
 import { renderSince, renderTrends } from '../../harness/report/text/comparison/trends-text.ts';
@@ -99,7 +101,7 @@ Examples:
     const html = text(invocation, 'html');
     if (html !== undefined || flag(invocation, 'open')) {
       const page = html || join(root, HISTORY_PAGE);
-      await writePageFile(page, renderTrendsPage(trends));
+      await writePageFile(page, renderTrendsPage(trends, findPages(trends, root, page)));
       out.write(`${shortPath(page)}\n`);
       process.stderr.write(renderSince(trends, { colour: wantsColour(process.stderr), width: widthOf(process.stderr) }));
       if (flag(invocation, 'open')) await openPage(page);
@@ -110,6 +112,16 @@ Examples:
     return code;
   },
 };
+
+function findPages({ results }: Trends, root: string, page: string): TrendLinks {
+  const folder = resolve(dirname(page));
+  const pages = new Map<string, string>();
+  for (const { id } of results) {
+    const own = ['report.html', 'gate.html'].map((name) => resolve(root, id, name)).find((path) => existsSync(path));
+    if (own !== undefined) pages.set(id, relative(folder, own));
+  }
+  return { folder: basename(folder), pages };
+}
 
 /** @throws ResultError if no file can be read */
 async function readNamed(paths: readonly string[]): Promise<LoadedResults> {

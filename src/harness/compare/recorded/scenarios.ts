@@ -50,7 +50,8 @@ export function compareScenario(
   machine: MachineSpeed | undefined,
   clearly: number | undefined,
 ): ScenarioComparison {
-  const why = obstacleOf(base, head);
+  const ofAll = obstacleOf(base, head, findFlaw);
+  const ofSound = obstacleOf(base, head, findFlawBesideFailures);
   const before = byId(alignRoutes(base, head));
   const after = byId(alignRoutes(head, base));
   const rows = [...before].flatMap(([id, row]) => {
@@ -61,13 +62,18 @@ export function compareScenario(
   const requests = rows.flatMap(({ counts }) => counts);
   const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
   const linked = findLinkedSide(base, head);
-  const judgeOne = (each: Compared, dependsOnLinks = true): Measurement => {
+  const judgeOne = (each: Compared, why: string | undefined, dependsOnLinks = true): Measurement => {
     const judged = judge(relate(each, why), machineFor(each), clearly);
     if (why !== undefined || linked === undefined || !dependsOnLinks || isDespiteLinks(judged, linked)) return judged;
     return judge(relate(each, explainLinkedSide(linked, base, head)), machineFor(each), clearly);
   };
-  const times = rows.flatMap(({ row, counts, times: own }) =>
-    own.map((each) => doubtImprovement(judgeOne(each), row.kind === 'request' ? counts : requests)),
+  const times = rows.flatMap(({ row, other, counts, times: own }) =>
+    own.map((each) => {
+      // Requests that fail quickly leave more of the system to the others. So a route without failures can still be found slower.
+      const ofRoute = row.kind === 'request' && row.failed + other.failed === 0 ? judgeOne(each, ofSound) : undefined;
+      if (ofRoute?.verdict === 'slower') return ofRoute;
+      return doubtImprovement(judgeOne(each, ofAll), row.kind === 'request' ? counts : requests);
+    }),
   );
   // Older results lack some totals, which is no difference between the runs.
   const onlyIn = (one: typeof before, other: typeof before): string[] =>
@@ -77,7 +83,7 @@ export function compareScenario(
   return {
     measurements: [
       ...times,
-      ...pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, dependsOnLinks)),
+      ...pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, ofAll, dependsOnLinks)),
     ],
     requests,
     questions: askAboutRequests(
@@ -138,7 +144,11 @@ export function hasTooManyFailures(scenario: ScenarioResult): boolean {
 
 /** Returns why the times of a run cannot be compared with any other. */
 export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
-  const { status, invalid, thresholds, casualties } = scenario;
+  return findFlawBesideFailures(scenario, side) ?? findFailures(scenario, side);
+}
+
+function findFlawBesideFailures(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
+  const { status, invalid, casualties } = scenario;
   if (status !== 'complete') return `${status} in ${side}`;
   const [problem] = scenario.survey?.suite?.problems ?? [];
   if (problem !== undefined) return `in ${side}, ${problem.reason}`;
@@ -146,16 +156,20 @@ export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): strin
   if (casualty !== undefined) return `a service did not survive in ${side}: ${casualty.reason}`;
   if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
   if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;
-  // Only successes are timed, so a system that rejects much of its load would look fast.
-  const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
+  return undefined;
+}
+
+/** Only successes are timed, so a system that rejects much of its load would look fast. */
+function findFailures(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
+  const failures = scenario.thresholds.find((each) => !each.passed && isAboutFailures(each));
   if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
   if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
   return undefined;
 }
 
 /** Why the results cannot be compared, whatever machines they come from. */
-function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefined {
-  const flaw = findFlaw(base, 'BASE') ?? findFlaw(head, 'HEAD');
+function obstacleOf(base: ScenarioResult, head: ScenarioResult, find: typeof findFlaw): string | undefined {
+  const flaw = find(base, 'BASE') ?? find(head, 'HEAD');
   if (flaw !== undefined) return flaw;
   // A system that returns wrong responses can look fast too.
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');

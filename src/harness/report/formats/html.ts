@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import type { Reporter } from './reporter.ts';
 
 export const html = {
@@ -11,6 +11,7 @@ export const html = {
       import('../page/traces/read-spans.ts'),
     ]);
     const isBesideResult = file !== undefined && resolve(dirname(file)) === resolve(dirname(resultPath));
-    return renderPage(run, { isBesideResult, spans: await readSpans(run, dirname(resultPath)) });
+    const folder = isBesideResult ? basename(resolve(dirname(resultPath))) : undefined;
+    return renderPage(run, { isBesideResult, folder, spans: await readSpans(run, dirname(resultPath)) });
   },
 } satisfies Reporter;

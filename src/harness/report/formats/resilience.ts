@@ -1,7 +1,7 @@
 // The formats of resilience.json, by the names of the reporters of a run.
 
 import { hostname } from 'node:os';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { findAcceptedGap, type MatrixRow, type Resilience, resilienceSchema } from '../../result/documents/resilience.ts';
 import { resilienceBlocks, resilienceOutcome } from '../text/blocks/resilience.ts';
@@ -24,7 +24,12 @@ export const RESILIENCE_FORMATS: Readonly<Record<string, Render>> = {
   junit: (result) => renderSuites([suiteOf(result)], hostname()),
   async html(result, { resultPath, file = '.' }) {
     const { renderResiliencePage } = await import('../page/resilience-page.ts');
-    return renderResiliencePage(result, relative(dirname(file), dirname(resultPath)), html.defaultFile);
+    return renderResiliencePage(
+      result,
+      relative(dirname(file), dirname(resultPath)),
+      html.defaultFile,
+      basename(resolve(dirname(file))),
+    );
   },
 };
 

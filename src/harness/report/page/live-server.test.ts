@@ -93,7 +93,7 @@ describe('it answers', () => {
   });
 
   test('that there is nothing to see before there is', async () => {
-    expect(await ask('/')).toMatchObject({ status: 503 });
+    expect(await ask('/')).toMatchObject({ status: 503, headers: { refresh: '1' } });
   });
 
   test('only so many at once', async () => {

@@ -132,7 +132,7 @@ export class LiveServer {
     // Check the Host header to block DNS rebinding: a page of another site would send that site's host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and accepts no other host name`);
     else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'the live page accepts only GET requests');
-    else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
+    else if (this.#getView === undefined) askToWait(response);
     else if (url === '/') this.#sendPage(this.#getView, response);
     else if (url === '/events') this.#follow(response);
     else refuse(response, 404, `not found: the live page is at ${this.address}`);
@@ -184,6 +184,11 @@ export class LiveServer {
 
 function optionsOf({ run, live }: LiveView): Parameters<typeof renderPage> {
   return [run, { isBesideResult: false, live }];
+}
+
+/** A browser that has come before the run asks again each second, until it gets the page. */
+function askToWait(response: ServerResponse): void {
+  refuse(response.setHeader('refresh', '1'), 503, 'the run is starting, and this page will follow it');
 }
 
 function refuse(response: ServerResponse, status: number, why: string): void {

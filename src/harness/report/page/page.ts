@@ -30,6 +30,8 @@ const MIN_TRACE_CHARACTERS = 300_000;
 export interface PageOptions {
   /** Whether the page will be next to run.json, so that it can link to files there. */
   readonly isBesideResult: boolean;
+  /** The name of the page's folder. Its links to files work only there. */
+  readonly folder?: string | undefined;
   /** State of a run that is still in progress or has just ended. */
   readonly live?: LiveState;
   /** Spans of the kept traces, by scenario. Without them there are no waterfalls. */
@@ -52,7 +54,11 @@ function pageOf(content: PageContent, { live }: PageOptions): string {
 }
 
 /** Renders the page's title, body and chart data. `traceBytes` is the space for each scenario's trace waterfalls. */
-export function renderContent(original: Run, { isBesideResult, live, spans = [] }: PageOptions, traceBytes = 0): PageContent {
+export function renderContent(
+  original: Run,
+  { isBesideResult, folder, live, spans = [] }: PageOptions,
+  traceBytes = 0,
+): PageContent {
   const run = plainRun(original);
   const running = live?.kind === 'running' ? live : undefined;
   const charts = new ChartPlaces();
@@ -91,7 +97,7 @@ ${runPart(run, link, running !== undefined)}
   return {
     title: `${running ? '● ' : ''}${title} · Windtunnel`,
     body,
-    data: { ...charts.data, ...(running && { isLive: true }) },
+    data: { ...charts.data, folder, ...(running && { isLive: true }) },
   };
 }
 

@@ -84,15 +84,20 @@ test('panels that have nothing to say are left out', () => {
   );
 });
 
-test('an open question leads the page only if a threshold did not hold', () => {
+test('an open question leads the page only if a threshold on times did not hold, and no outage says more', () => {
   const notKnown = [
     { sentence: 'Not known: where 40ms go.', wouldTell: 'Spans would tell.', load: 'shop', phase: 'baseline' } as const,
   ];
-  const isFirst = (passed: boolean): boolean => {
-    const thresholds = FLOW.thresholds.map((each) => ({ ...each, passed }));
+  const isFirst = (...failed: string[]): boolean => {
+    const thresholds = failed.map((metric) => ({
+      ...FLOW.thresholds[0],
+      metric,
+      threshold: metric === 'response_time' ? 'avg<1' : 'rate<0.01',
+      passed: false,
+    }));
     const { words } = pageOf(runWith({ diagnosis: { findings: [], notKnown, summary: '' }, thresholds }));
     expect(words).toContain('where 40ms go');
     return words.indexOf('where 40ms go') < words.indexOf('Over time');
   };
-  expect([isFirst(true), isFirst(false)]).toEqual([false, true]);
+  expect([isFirst(), isFirst('response_time'), isFirst('response_time', 'operations_failed')]).toEqual([false, true, false]);
 });

@@ -18,8 +18,9 @@ import { emphasise } from './html/cell-markup.ts';
  * Text from the result cannot become markup or script.
  * @param folder path of the result's folder, relative to the page
  * @param runPage name of the page in the folder of a run
+ * @param pageFolder name of the page's own folder, in which its links work
  */
-export function renderResiliencePage(original: Resilience, folder: string, runPage: string): string {
+export function renderResiliencePage(original: Resilience, folder: string, runPage: string, pageFolder?: string): string {
   const result = plainDeep(original);
   const toHref = (path: string): string =>
     `./${[...folder.split('/'), ...path.split('/')].filter(Boolean).map(encodeURIComponent).join('/')}`;
@@ -48,7 +49,7 @@ ${blockParts(caveatBlocks(result))}</section>
 ${groups.map((group, at) => weaknessPart(group, at + 1, toHref))}
 </main>`.text;
   return renderDocument(
-    { title: `Resilience of ${result.scenario} · Windtunnel`, body, data: new ChartPlaces().data },
+    { title: `Resilience of ${result.scenario} · Windtunnel`, body, data: { ...new ChartPlaces().data, folder: pageFolder } },
     { skipTo: { id: 'matrix', name: 'the matrix' } },
   );
 }

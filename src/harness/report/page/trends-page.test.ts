@@ -39,8 +39,8 @@ test('what may have changed is plotted first, with its levels and the band of th
     at: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12],
   });
   expect(chart?.names?.[6]).toBe('2026-01-07 eb14d2c');
-  expect(chart?.series.map(({ label }) => label)).toEqual(['measured', 'level', 'band from', 'to']);
-  const [measured, level, from, to] = chart?.series.map(({ values }) => values) ?? [];
+  expect(chart?.series.map(({ label }) => label)).toEqual(['measured', 'level', 'step', 'band from', 'to']);
+  const [measured, level, , from, to] = chart?.series.map(({ values }) => values) ?? [];
   expect(measured?.[0]).toBeCloseTo(1_420, 6);
   expect(new Set(level).size).toBe(2);
   expect(level?.slice(0, 6)).toEqual(Array.from({ length: 6 }, () => level?.[0]));

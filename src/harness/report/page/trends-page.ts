@@ -2,10 +2,12 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
+import { findRecentStep } from '../../compare/trends/plain-step.ts';
+import { judgeStep } from '../../compare/trends/regressions.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
 import { describeGaps, listRemedies, outcomeBlock } from '../text/comparison/answers.ts';
 import { stepText } from '../text/comparison/comparison-format.ts';
-import { trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts';
+import { findLatestJump, trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { orderWarning, scalingNote, trendValueText } from '../text/comparison/trend-format.ts';
 import { type Trend, trendName, type TrendPoint, type Trends } from '../../result/documents/trends.ts';
@@ -20,15 +22,29 @@ import { changeSummary } from './parts/change-parts.ts';
 /** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
 const MAX_CHARTS = 60;
 const HEIGHT = 180;
+/** An edge of the band is drawn up to this multiple of the highest point. A higher one would press all points onto the axis. */
+const MAX_BAND_FACTOR = 2;
 /** Maximum number of changes of the machine that a caption lists. The chart marks all of them. */
 const MAX_MACHINE_CHANGES = 5;
 
+export interface TrendLinks {
+  /** The name of the page's folder. */
+  readonly folder: string;
+  /** The path of each result's own page, relative to that folder, by the result's id. */
+  readonly pages: ReadonlyMap<string, string>;
+}
+
+type NamePoint = (point: Pick<TrendPoint, 'id'>) => string;
+
 /** Text from results cannot become markup or script. */
-export function renderTrendsPage(original: Trends): string {
+export function renderTrendsPage(original: Trends, links?: TrendLinks): string {
   const trends = plainDeep(original);
+  const nameOf = nameResults(trends);
   const charts = new ChartPlaces();
   const warning = orderWarning(trends);
-  const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
+  const { steps = [], steady = [] } = Object.groupBy(byInterest(trends.series).slice(0, MAX_CHARTS), (each) =>
+    listSteps(each).length > 0 ? 'steps' : 'steady',
+  );
   const changes = trendChanges(trends);
   const reasons = [...describeGaps(trends.questions), ...listRemedies(trends.questions), ...(trends.notes ?? []).map(quote)];
   const facts = [
@@ -39,13 +55,15 @@ export function renderTrendsPage(original: Trends): string {
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
 <main id="history">${changeSummary({ outcome: outcomeBlock(trendsOutcome(trends)), changes, reasons, facts, sides: ['before', 'after'] })}
 <noscript><p class="alarm">The charts need scripts, which this browser does not run. The tables are here.</p></noscript>
-<section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits. A level is a stretch of results without a change, and the dashed line is its median. The thin lines show the noise around the last level: three robust standard deviations. A permutation test finds the suspected changes. Among series without a real change, at most ${formatPercent(trends.falseRate)} show one. A machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are too short for that test. ${scalingNote(trends)}</p>
+${steps.length > 0 && markup`<section><h2>Series that changed</h2>${steps.map((each) => charts.add(chartOf(each, nameOf), captionOf(each, nameOf)))}</section>`}
+<section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits, and a click on one opens its page. A level is a stretch of results without a change, and the dashed line is its median. The thin lines show the noise around the last level: three robust standard deviations. A permutation test finds the suspected changes. Among series without a real change, at most ${formatPercent(trends.falseRate)} show one. A machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are too short for that test. ${scalingNote(trends)}</p>
 ${warning !== undefined && markup`<p class="note">${warning}</p>`}</section>
-${trends.machines.map((_, machine) => machinePart(trends, machine, plotted, charts))}
+${trends.machines.map((_, machine) => machinePart(trends, machine, { steps, steady, charts, nameOf }))}
+${resultsPart(trends, nameOf, links)}
 ${refusedPart(trends)}
 <section><p>${describeCoverage(trends.questions)}</p></section></main>`.text;
   return renderDocument(
-    { title: 'History · Windtunnel', body, data: charts.data },
+    { title: 'History · Windtunnel', body, data: { ...charts.data, folder: links?.folder } },
     { skipTo: { id: 'history', name: 'the history' } },
   );
 }
@@ -54,45 +72,81 @@ ${refusedPart(trends)}
  * Sorts the series for plotting: first those with possible changes, then the longest. A series with a single point is left out.
  */
 function byInterest(series: readonly Trend[]): Trend[] {
-  const changes = (each: Trend) => each.changes?.length ?? 0;
-  return series
-    .filter(({ points }) => points.length > 1)
-    .sort((a, b) => changes(b) - changes(a) || b.points.length - a.points.length);
+  const rank = (each: Trend): number => {
+    const isWorse = findLatestJump(each).length > 0 || each.changes?.some((_, change) => judgeStep(each, change) === 'worse');
+    return isWorse === true ? 2 : Number(listSteps(each).length > 0);
+  };
+  const ranked = series.filter(({ points }) => points.length > 1).map((trend) => ({ trend, rank: rank(trend) }));
+  return ranked.sort((a, b) => b.rank - a.rank || b.trend.points.length - a.trend.points.length).map(({ trend }) => trend);
 }
 
-function machinePart(trends: Trends, machine: number, plotted: ReadonlySet<Trend>, charts: ChartPlaces): Part {
+/** Returns the index of the first point of each new level. */
+function listSteps(trend: Trend): number[] {
+  const tested = (trend.changes ?? []).map(({ at }) => at);
+  if (findLatestJump(trend).length === 0) return tested;
+  return [...tested, findRecentStep(trend) ?? trend.points.length - 1];
+}
+
+interface Plots {
+  /** The series with a step, whose plots stand at the top of the page. */
+  readonly steps: readonly Trend[];
+  readonly steady: readonly Trend[];
+  readonly charts: ChartPlaces;
+  readonly nameOf: NamePoint;
+}
+
+function machinePart(trends: Trends, machine: number, { steps, steady, charts, nameOf }: Plots): Part {
   const series = trends.series.filter((each) => each.machine === machine);
   if (series.length === 0) return undefined;
-  const shown = series.filter((each) => plotted.has(each));
+  const unplotted = series.filter((each) => !steps.includes(each) && !steady.includes(each)).length;
   return markup`<section><h2>Machine ${machine + 1}</h2>
 ${figures(Object.entries(trends.machines[machine] ?? {}))}
-${shown.map((each) => charts.add(chartOf(each), captionOf(each)))}
-${shown.length < series.length && markup`<p class="note">${series.length - shown.length} of its series are not plotted, because they are single points or the page has ${MAX_CHARTS} plots already: select series with --metric.</p>`}
-${tableOf(series)}</section>`;
+${series.filter((each) => steady.includes(each)).map((each) => charts.add(chartOf(each, nameOf), captionOf(each, nameOf)))}
+${unplotted > 0 && markup`<p class="note">${unplotted} of its series are not plotted, because they are single points or the page has ${MAX_CHARTS} plots already: select series with --metric.</p>`}
+${tableOf(series, nameOf)}</section>`;
 }
 
-function changesText(trend: Trend): string | undefined {
+function resultsPart({ results }: Trends, nameOf: NamePoint, links: TrendLinks | undefined): Markup {
+  const rows = results.toReversed().map((result) => {
+    const page = links?.pages.get(result.id);
+    const href = page?.split('/').map(encodeURIComponent).join('/');
+    return {
+      cells: [
+        nameOf(result),
+        href === undefined ? result.id : markup`<a href="${href}" data-point="${nameOf(result)}">${result.id}</a>`,
+      ],
+    };
+  });
+  return markup`<section id="results"><h2>Results <span class="note">the latest first</span></h2>${dataTable('Results', [{ head: 'point' }, { head: 'result' }], rows)}</section>`;
+}
+
+function changesText(trend: Trend, nameOf: NamePoint): string | undefined {
   const { points, changes = [] } = trend;
-  if (changes.length === 0) return undefined;
-  return changes.map((change) => stepText(trend, change, nameOf(points[change.at] as TrendPoint))).join('; ');
+  const tested = changes.map((change) => stepText(trend, change, nameOf(points[change.at] as TrendPoint)));
+  const recent = findLatestJump(trend).map(({ word, base, head, note }) => `${word}: ${base.text} to ${head.text}, and ${note}`);
+  return [...tested, ...recent].join('; ') || undefined;
 }
 
-function captionOf(trend: Trend): string | undefined {
+function captionOf(trend: Trend, nameOf: NamePoint): string | undefined {
   const marks = trend.points.flatMap((point) =>
     point.machineChanges === undefined ? [] : [`${nameOf(point)}: ${point.machineChanges.join(', ')}`],
   );
-  return [changesText(trend) ?? [], marks.slice(-MAX_MACHINE_CHANGES)].flat().join('; ') || undefined;
+  return [changesText(trend, nameOf) ?? [], marks.slice(-MAX_MACHINE_CHANGES)].flat().join('; ') || undefined;
 }
 
-function chartOf(trend: Trend): ChartData {
-  const { unit, points, changes = [], band } = trend;
-  const ends = [0, ...changes.map(({ at }) => at), points.length];
+function chartOf(trend: Trend, nameOf: NamePoint): ChartData {
+  const { unit, points, changes = [] } = trend;
+  const steps = listSteps(trend);
+  // The band of a level that ends with a further step says nothing.
+  const band = steps.length > changes.length ? undefined : trend.band;
+  const highest = MAX_BAND_FACTOR * Math.max(...points.map(({ value }) => value));
+  const ends = [0, ...steps, points.length];
   const levels = ends.slice(1).map((end, stretch) => {
     const values = points.slice(ends[stretch], end).map(({ value }) => value);
     return medianOf(values);
   });
   const levelAt = (at: number) => levels[ends.findLastIndex((begin) => begin <= at)] ?? null;
-  const lastLevel = (value: number) => points.map((_, at) => (at >= (ends.at(-2) ?? 0) ? value : null));
+  const lastLevel = (value: number) => points.map((_, at) => (at >= (ends.at(-2) ?? 0) && value <= highest ? value : null));
   const marks = points.map(({ value, machineChanges }) => (machineChanges === undefined ? null : value));
   const edge = { colour: 'offered', style: 'thin' } as const;
   return {
@@ -106,6 +160,16 @@ function chartOf(trend: Trend): ChartData {
     series: [
       { label: 'measured', colour: 'p50', style: 'line', values: points.map(({ value }) => value) },
       { label: 'level', colour: 'p99', style: 'dashed', values: points.map((_, at) => levelAt(at)) },
+      ...(steps.length > 0
+        ? [
+            {
+              label: 'step',
+              colour: 'bad',
+              style: 'points',
+              values: points.map(({ value }, at) => (steps.includes(at) ? value : null)),
+            } as const,
+          ]
+        : []),
       ...(marks.some((mark) => mark !== null)
         ? [{ label: 'machine changed', colour: 'max', style: 'points', values: marks } as const]
         : []),
@@ -119,7 +183,7 @@ function chartOf(trend: Trend): ChartData {
   };
 }
 
-function tableOf(series: readonly Trend[]): Markup {
+function tableOf(series: readonly Trend[], nameOf: NamePoint): Markup {
   const columns = [{ head: 'series' }, ...numberColumns(['points', 'latest', 'band from', 'to']), { head: 'suspected changes' }];
   const rows = series.map((each) => {
     const { points, unit, band } = each;
@@ -131,7 +195,7 @@ function tableOf(series: readonly Trend[]): Markup {
         shown(points.at(-1)?.value),
         shown(band?.low),
         shown(band?.high),
-        changesText(each) ?? '–',
+        changesText(each, nameOf) ?? '–',
       ],
     };
   });
@@ -143,7 +207,13 @@ function refusedPart({ refused }: Trends): Part {
   return markup`<section><h2>Not read</h2><ul>${refused.map(({ reason }) => markup`<li>${reason}</li>`)}</ul></section>`;
 }
 
-/** Names a point by date and commit, such as '2026-01-07 abcdef0'. */
-function nameOf({ id, startedAt, commit }: TrendPoint): string {
-  return `${startedAt.slice(0, 10)} ${commit?.slice(0, 7) ?? id}`;
+/** Names results by date and commit, such as '2026-01-07 abcdef0'. Those that share such a name get their time too. */
+function nameResults({ results }: Trends): NamePoint {
+  const describe = ({ id, commit }: Trends['results'][number]): string =>
+    commit === undefined ? id : `${commit.slice(0, 7)}${id.includes('-dirty') ? ' with changes' : ''}`;
+  const names = new Map<string, string>();
+  for (const [short, alike] of Map.groupBy(results, (each) => `${each.startedAt.slice(0, 10)} ${describe(each)}`))
+    for (const each of alike)
+      names.set(each.id, alike.length === 1 ? short : `${each.startedAt.slice(0, 19).replace('T', ' ')} ${describe(each)}`);
+  return ({ id }) => names.get(id) ?? id;
 }

@@ -147,6 +147,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     server.close();
     await page.waitForSelector('.alarm[role=alert]');
     expect(await page.locator('.alarm[role=alert]').textContent()).toContain('connection to the run was lost');
+    expect([await page.locator('.outcome.running').count(), await page.title()]).toEqual([0, expect.not.stringContaining('●')]);
     expect(await page.locator('#scenario-2 canvas').count()).toBeGreaterThan(2);
     // The browser itself reports the closed connection.
     complaints.splice(0).forEach((complaint) => expect(complaint).toMatch(/net::ERR/));

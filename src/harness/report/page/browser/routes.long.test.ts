@@ -2,6 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { isThereChromium, WITHIN } from '../testing/chromium.ts';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { flowRun } from '../testing/flow-run.ts';
 import { openedPages } from '../testing/opened-page.ts';
 import { LONG_QUERY, surveyedRun } from '../testing/surveyed-run.ts';
 
@@ -27,5 +29,22 @@ describe.skipIf(!isThereChromium)('the table of routes', () => {
 
     await page.getByLabel('Filter the routes').fill('nothing');
     expect(await details.count()).toBe(0);
+  });
+
+  test('leaves a phone room for the figures of a long route', async () => {
+    const run = flowRun('GET /api/v1/organizations/42/projects/7/members');
+    const page = await open(run, { viewport: { width: 390, height: 800 } });
+    const name = page.locator('.sortable tbody th', { hasText: 'organizations' });
+    await name.scrollIntoViewIfNeeded();
+    expect((await name.boundingBox()).width).toBeLessThan(390 / 2);
+    if (process.env['SHOT']) await page.screenshot({ path: process.env['SHOT'] });
+  });
+
+  test('has a counterpart for microbenchmarks', async () => {
+    const [sample] = sampleRun().microbenchmarks;
+    const microbenchmarks = Array.from({ length: 8 }, (_, at) => ({ ...sample, id: `suite/case-${at}` }));
+    const page = await open({ ...sampleRun(), scenarios: [], microbenchmarks });
+    await page.getByLabel('Filter the microbenchmarks').fill('case-3');
+    expect(new Set(await page.locator('#microbenchmarks tbody th:visible').allInnerTexts())).toEqual(new Set(['suite/case-3']));
   });
 });

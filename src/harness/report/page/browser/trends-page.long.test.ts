@@ -1,10 +1,10 @@
 // Tests the history page from disk, in a real browser, without a network.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { trendsOf } from '../../../compare/trends/trends.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { isThereChromium, startChromium, WITHIN } from '../testing/chromium.ts';
@@ -42,4 +42,49 @@ test.skipIf(!isThereChromium)('every series is plotted, and its results are name
     await browser.close();
     rmSync(folder, { recursive: true, force: true });
   }
+});
+
+test.skipIf(!isThereChromium)('a recent step comes first, and its points open their runs', { timeout: 120_000 }, async () => {
+  const runs = [1, 4, 1.1, 10, 10.2].map((factor, at) => {
+    const run = structuredClone({ ...sampleRun(), id: `run-${at}`, startedAt: `2026-01-01T12:0${at}:00.000Z` });
+    run.microbenchmarks.findLast(({ nanoseconds }) => nanoseconds).nanoseconds.median *= factor;
+    return run;
+  });
+  const folder = mkdtempSync(join(tmpdir(), 'windtunnel-trends-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const links = { folder: basename(folder), pages: new Map(runs.map(({ id }) => [id, `${id}.html`])) };
+  mkdirSync(join(folder, 'sent'));
+  for (const path of ['history.html', 'sent/history.html'])
+    writeFileSync(join(folder, path), renderTrendsPage(trendsOf(runs, { refused: [] }), links));
+  writeFileSync(join(folder, 'run-2.html'), 'the third run');
+  await using browser = await startChromium();
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+  const open = async (path: string) => {
+    await page.goto(pathToFileURL(join(folder, path)).href);
+    await page.waitForSelector('html[data-charts]', WITHIN);
+  };
+  await open('sent/history.html');
+  expect(await page.locator('#results a').count()).toBe(0);
+  await open('history.html');
+  expect(await page.locator('.outcome').innerText()).toMatch(/1 change for the worse/);
+  const first = page.locator('figure.chart').first();
+  expect(await first.locator('figcaption').innerText()).toMatch(/only the latest 2 results show it/);
+  await first.locator('summary').click();
+  await expect.poll(() => first.locator('tbody th').allInnerTexts(), WITHIN).toHaveLength(5);
+  expect(new Set(await first.locator('tbody th').allInnerTexts()).size).toBe(5);
+  expect(await first.locator('thead th').allInnerTexts()).toEqual(['result', 'measured', 'level', 'step']);
+  const findAlignment = (cell: string) =>
+    first
+      .locator(cell)
+      .nth(1)
+      .evaluate((element) => getComputedStyle(element).textAlign);
+  expect([await findAlignment('thead th'), await findAlignment('tbody td')]).toEqual(['right', 'right']);
+  const plot = first.locator('.u-over');
+  await plot.dragTo(plot, { sourcePosition: { x: 200, y: 40 }, targetPosition: { x: 700, y: 40 } });
+  await first.getByRole('button', { name: 'Reset zoom' }).click();
+  expect(await first.locator('.zoom').innerText()).toBe('drag to zoom');
+  if (process.env['SHOT']) await page.screenshot({ path: process.env['SHOT'] });
+  await plot.hover();
+  await plot.click();
+  await page.waitForURL(/run-2/, WITHIN);
 });

@@ -31,7 +31,7 @@ export class ChartPlaces {
 
 function figure(title: string, data: Markup, note: Part): Markup {
   return markup`<figure class="chart" ${data} data-title="${title}">
-<figcaption><h4>${title}</h4>${note !== undefined && markup`<span class="note">${note}</span>`}</figcaption>
+<figcaption><h4>${title}</h4>${note !== undefined && markup`<span class="note">${note}</span>`}<span class="note zoom"></span></figcaption>
 <div class="legend"></div>
 <div class="plot"></div>
 <p class="unseen" aria-live="polite"></p>

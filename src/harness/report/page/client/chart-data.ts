@@ -93,6 +93,8 @@ export interface PageData {
   readonly groups: readonly Moments[];
   readonly charts: readonly ChartData[];
   readonly heatMaps: readonly HeatMap[];
+  /** The name of the folder in which the page's links to files work. */
+  readonly folder?: string | undefined;
   /** Whether the run is still in progress, so that the page must ask the server for updates. */
   readonly isLive?: true;
 }

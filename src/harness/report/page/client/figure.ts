@@ -13,6 +13,7 @@ import { createDots } from './requests.ts';
 import { momentText } from './moments.ts';
 import { chartTable, heatMapTable, spreadOf } from './numbers-table.ts';
 import { positionText, rangeText, valueText } from './values.ts';
+import { createZoomHint, isZoomed } from './zoom-hint.ts';
 
 type Range = { readonly min: number; readonly max: number };
 
@@ -43,11 +44,17 @@ export function chartFigure(chart: ChartData, options: FigureOptions): Figure {
   const shown: Shown<ChartData> = { data: chart, moments };
   const legend = createLegend(within(place, '.legend'), shown, () => plot);
   const dots = createDots(shown);
+  const showZoom = createZoomHint(
+    place,
+    () => shown.data.at,
+    () => options.onZoom(undefined),
+  );
   const plot = createChart(within(place, '.plot'), shown, {
     draw: [dots.place],
     setCursor: [({ cursor: { idx } }) => legend.show(idx)],
-    setScale: [(changed, scale) => scale === 'x' && chart.named === true && onTime(changed)],
+    setScale: [showZoom, (changed, scale) => scale === 'x' && chart.named === true && onTime(changed)],
   });
+  if (chart.x === 'result') openResultsOnClick(plot, shown);
   const hasRequests = (chart.requests?.length ?? 0) > 0;
   makeUsable(options, shown, `${chart.title}. ${KEYS_HELP}${hasRequests ? ` ${REQUESTS_HELP}` : ''}`, {
     plot,
@@ -69,11 +76,25 @@ export function chartFigure(chart: ChartData, options: FigureOptions): Figure {
   };
 }
 
+/** The table of results has the links. uPlot stops the click that ends a drag. */
+function openResultsOnClick(plot: Plot, shown: Shown<ChartData>): void {
+  plot.over.addEventListener('click', () => {
+    const name = shown.data.names?.[plot.cursor.idx ?? -1];
+    for (const link of document.querySelectorAll<HTMLElement>('a[data-point]')) if (link.dataset['point'] === name) link.click();
+  });
+}
+
 export function heatMapFigure(map: HeatMap, options: FigureOptions): Figure {
   const { place, moments } = options;
   const shown: Shown<HeatMap> = { data: map, moments };
   const legend = createHeatLegend(within(place, '.legend'), shown);
+  const showZoom = createZoomHint(
+    place,
+    () => shown.data.at,
+    () => options.onZoom(undefined),
+  );
   const plot = createHeatMap(within(place, '.plot'), shown, {
+    setScale: [showZoom],
     setCursor: [(changed) => legend.show(underCursor(changed, shown.data))],
   });
   let row = -1;
@@ -150,12 +171,11 @@ function replace<T extends { readonly at: readonly number[] }>(
   numbers: Plot.AlignedData,
 ): void {
   const { min = 0, max = 0 } = plot.scales['x'] ?? {};
-  const { at } = shown.data;
-  const isZoomed = min > (at[0] as number) || max < (at.at(-1) as number);
+  const wasZoomed = isZoomed(plot, shown.data.at);
   Object.assign(shown, next);
   plot.batch(() => {
     plot.setData(numbers);
-    if (isZoomed) plot.setScale('x', { min, max });
+    if (wasZoomed) plot.setScale('x', { min, max });
   });
 }
 

@@ -29,4 +29,6 @@ function sayThatItIsLost(): void {
   alarm.role = 'alert';
   alarm.textContent = 'The connection to the run was lost: this is the last known state. Its result folder may hold more.';
   document.querySelector('main')?.prepend(alarm);
+  for (const banner of document.querySelectorAll('.outcome.running')) banner.remove();
+  document.title = document.title.replace('● ', '');
 }

@@ -3,6 +3,7 @@
 import type Plot from 'uplot';
 import type { ChartData, HeatMap, PageData } from './chart-data.ts';
 import { chartFigure, type Figure, heatMapFigure } from './figure.ts';
+import { isInItsFolder, removeFileLinks } from './file-links.ts';
 import { filterAgain, filterOnInput } from './filter.ts';
 import { followRun } from './live.ts';
 import { sortAgain, sortOnClick } from './sort.ts';
@@ -13,6 +14,7 @@ import { onThemeChange } from './theme.ts';
 const page = JSON.parse(document.getElementById('data')?.textContent ?? '') as PageData;
 const figures = new Map<HTMLElement, Figure>();
 
+if (!isInItsFolder(page.folder)) removeFileLinks();
 drawAll(page);
 followLinks();
 showCulprits();

@@ -55,7 +55,8 @@ function tableOf(title: string, heads: readonly string[], rows: readonly (readon
   table.createCaption().textContent = title;
   const heading = (scope: string, textContent: string) => Object.assign(document.createElement('th'), { scope, textContent });
   const head = table.createTHead().insertRow();
-  for (const label of heads) head.append(heading('col', label));
+  for (const [at, label] of heads.entries())
+    head.append(Object.assign(heading('col', label), { className: at === 0 ? 't' : 'n' }));
   const body = table.createTBody();
   for (const [first = '', ...values] of rows) {
     const row = body.insertRow();

@@ -4,6 +4,7 @@ import { linkWords, findingList, openQuestionList } from '../../text/causes/find
 import { type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { hasTooManyFailures } from '../../../compare/recorded/scenarios.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { type Phrase, quoteLink } from '../../text/layout/phrase.ts';
@@ -27,19 +28,24 @@ export function findingsPart(scenario: ScenarioResult, number: number, has: (id:
   return [
     findings.length > 0 && markup`<h3>${findings.length === 1 ? 'Finding' : 'Findings'}</h3>`,
     blockParts([{ ...findingList(findings, pointTo, MAX_OPEN), maxUnfolded: MAX_LISTED }]),
-    hasTrouble(scenario) && questionList(scenario),
+    asksForCause(scenario) && questionList(scenario),
   ];
 }
 
-/** Shows the open questions of a scenario without trouble. Nobody has asked them, so they do not belong on the first screen. */
+/** Shows the open questions that nobody has asked. They do not belong on the first screen. */
 export function openQuestionPart(scenario: ScenarioResult): Part {
-  const list = !hasTrouble(scenario) && questionList(scenario);
+  const list = !asksForCause(scenario) && questionList(scenario);
   return list !== false && markup`<section class="part">${list}</section>`;
 }
 
 /** Whether there is a finding of a cause, or a threshold that did not hold. */
 export function hasTrouble({ diagnosis, thresholds }: ScenarioResult): boolean {
   return diagnosis?.findings.some(({ minor }) => minor === undefined) === true || thresholds.some(({ passed }) => !passed);
+}
+
+/** An outage or failing requests say more than the slowness around them, which nobody then needs explained. */
+function asksForCause(scenario: ScenarioResult): boolean {
+  return hasTrouble(scenario) && !hasTooManyFailures(scenario) && (scenario.casualties ?? []).every(({ excused }) => excused);
 }
 
 function questionList({ diagnosis }: ScenarioResult): Markup | false {

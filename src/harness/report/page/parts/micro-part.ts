@@ -15,12 +15,16 @@ const MAX_SPREAD = 4;
 const WIDTH = 240;
 const HEIGHT = 18;
 
+const MAX_UNFILTERED = 5;
+const FILTER = markup`<p class="filter" data-rows="tbody > tr" data-noun="rows"><input type="search" aria-label="Filter the microbenchmarks" placeholder="Filter by name"><output class="note"></output></p>`;
+
 export function microPart(run: Run): Part {
   if (run.microbenchmarks.length === 0) return undefined;
   const timed = listTimed(run);
   const charts = timed.map(({ id, nanoseconds }) => nanoseconds && drawing(id, nanoseconds));
   const chartColumn = { at: 3, head: `spread, ${MIN_SPREAD} to ${MAX_SPREAD} times the median`, charts };
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
+${run.microbenchmarks.length > MAX_UNFILTERED && FILTER}
 ${blockParts(timeSection(timed).blocks, 'Microbenchmarks', { chartColumn })}
 ${timed.length > 0 && markup`<p class="note">A sample is the mean of a batch of operations. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p>`}
 ${sectionPart(countSection(run))}${sectionPart(sizedSection(run))}</section>`;

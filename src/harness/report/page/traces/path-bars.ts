@@ -92,9 +92,9 @@ function pathRow(bar: Bar, length: number, classOf: PartClass): Markup {
     return rect;
   });
   const sentence = pathSentence(head, shares);
-  return markup`<div class="path"><span class="bucket">${bar.hasFailed ? 'failed' : head} <span class="note">${formatDuration(responseMs)}</span></span>
+  return markup`<div class="path"><span class="bucket">${bar.hasFailed ? 'failed' : head}</span>
 <svg viewBox="0 0 ${WIDTH} 1" preserveAspectRatio="none" role="img" aria-label="${sentence}">${rects}</svg>
-<span class="note sentence">${sentence}${traces > 1 && ` (mean of ${traces} traces)`}</span></div>`;
+<span class="note sentence">${sentence} (${traces > 1 ? `${traces} traces` : 'one trace'} of ${formatDuration(responseMs)}${traces > 1 && ' on average'})</span></div>`;
 }
 
 function pathTable(title: string, bars: readonly Bar[]): Markup {
@@ -106,7 +106,7 @@ function pathTable(title: string, bars: readonly Bar[]): Markup {
     ...calls('calls').map((head) => ({ head })),
   ];
   const rows = [
-    { cells: ['response time, mean', ...bars.map(({ responseMs }) => formatDuration(responseMs)), ...calls('')] },
+    { cells: ['mean time of these traces', ...bars.map(({ responseMs }) => formatDuration(responseMs)), ...calls('')] },
     ...parts.map((each) => ({
       cells: [each.part, ...bars.map((bar) => formatPercent(shareOf(bar, each.part))), ...calls(callWords(each))],
     })),

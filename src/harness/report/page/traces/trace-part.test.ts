@@ -42,7 +42,7 @@ describe('the traces of a page', () => {
   test('where the time went is said in words and in a table', () => {
     expect(words).toMatch(/p99: \d\d% fsync/);
     expect(body).toContain('aria-label="Where the time went, baseline"');
-    expect(words).toMatch(/part p50 p90 p99 p99\.9 slowest response time, mean 2\.12ms/);
+    expect(words).toMatch(/part p50 p90 p99 p99\.9 slowest mean time of these traces 2\.12ms/);
     expect(words).not.toMatch(/undefined|NaN|Infinity|\[object/);
   });
 

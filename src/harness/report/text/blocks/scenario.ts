@@ -16,7 +16,7 @@ import { openQuestionList, briefFindings } from '../causes/finding-lines.ts';
 import { clip, LONG_TABLE_ROWS, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { memberScreenParts } from '../causes/member-sections.ts';
 import { ownFigureList } from '../figures/own-metric-lines.ts';
-import { describeWarnings } from '../verdict/reason-sentences.ts';
+import { describeFailureCauses, describeWarnings } from '../verdict/reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
 import { redirectedLoads } from '../figures/redirects.ts';
 import { describeLinkCost } from '../figures/link-cost.ts';
@@ -83,6 +83,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     verdicts(scenario),
     { ...sentences('!', describeOutsideServers(scenario), { rank: RANK.cause, keep: 2 }), tone: 'doubtful' },
     { ...sentences('!', scenario.telemetryGaps ?? [], { rank: RANK.verdict, keep: 2, more: moreWarnings }), tone: 'doubtful' },
+    { ...sentences('✗', describeFailureCauses(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'bad' },
     { ...sentences('!', describeWarnings(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'doubtful' },
     { ...sentences('!', [...redirected, ...faultDoubts(scenario)], { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },

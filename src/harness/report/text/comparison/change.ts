@@ -17,7 +17,7 @@ import { planPhrase } from './plan-phrase.ts';
 import { showVerdict } from '../../../result/shown-verdict.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
-const DIRECTIONS = ['worse', 'failed', 'accepted', 'better', 'small', 'open', 'none'] as const;
+const DIRECTIONS = ['worse', 'failed', 'accepted', 'open', 'better', 'small', 'none'] as const;
 
 type ShownQuantity = RequestQuantity | RouteCount['quantity'];
 

@@ -1,5 +1,6 @@
 // Formats the numbers and sentences of a comparison, for its blocks and its page.
 
+import { EXIT } from '../../../../runtime/exit-code.ts';
 import { isCompared } from '../../../compare/recorded/comparison-questions.ts';
 import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
@@ -75,17 +76,26 @@ export function verdictCounts(measurements: readonly Pick<Measurement, 'verdict'
  * large slowdown or many more failures.
  */
 export function openingOf(comparisons: readonly Comparison[]): Opening {
-  return openWithVerdict(
+  const opening = openWithVerdict(
     comparisons.flatMap(({ questions = [] }) => questions),
     describePass(comparisons),
   );
+  const slower = listByWorsening(comparisons).find(({ verdict, row }) => verdict === 'slower' && row !== undefined);
+  if (opening.exitCode !== EXIT.regression || slower === undefined) return opening;
+  return { ...opening, words: `${opening.words}; ${showRowLabel(slower.label ?? slower.row ?? '')} is ${timesSlower(slower)}` };
+}
+
+function listByWorsening(comparisons: readonly Comparison[]): Measurement[] {
+  return comparisons
+    .flatMap(({ measurements }) => measurements.filter(isCompared))
+    .sort((a, b) => worseningOf(b) - worseningOf(a));
 }
 
 function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCode'> {
   const measurements = comparisons.flatMap((each) => each.measurements);
   const requests = comparisons.flatMap((each) => each.requests ?? []);
   const moreFailures = comparisons.flatMap((each) => each.moreFailures ?? []);
-  const byWorsening = measurements.filter(isCompared).toSorted((a, b) => worseningOf(b) - worseningOf(a));
+  const byWorsening = listByWorsening(comparisons);
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find((each) => looksMuchSlower(each) || (looksDifferent(each) && worseningOf(each) > 1));
   if (moreFailures.length > 0) {
@@ -125,12 +135,15 @@ function lacksResponseTimes(measurements: readonly Measurement[]): boolean {
 }
 
 /**
- * Whether a scenario's time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
+ * Whether a time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
  * happens if too few operations succeeded.
  */
-function isUnjudged({ kind, metric, verdict, base, head }: Measurement): boolean {
+function isUnjudged(measurement: Measurement): boolean {
+  const { kind, metric, verdict, base, head } = measurement;
   const isLost = head === undefined || (base?.interval95 !== undefined && head.interval95 === undefined);
-  return kind === 'scenario' && (verdict === 'incomparable' || (isLost && metric.endsWith(' p50')));
+  if (kind !== 'scenario')
+    return verdict === 'inconclusive' && base?.interval95 === undefined && worseningOf(measurement) > CLOSELY;
+  return verdict === 'incomparable' || (isLost && metric.endsWith(' p50'));
 }
 
 function timesSlower(measurement: Measurement): string {

@@ -3,6 +3,7 @@
 import { medianOf } from '../../../../runtime/median.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { compareStep, judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
+import { findRecentStep } from '../../../compare/trends/plain-step.ts';
 import { judgeRecordedCost } from '../../../compare/figures/cost-rule.ts';
 import { compareRecorded } from '../../../compare/figures/request-counts.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
@@ -33,12 +34,23 @@ export function trendChanges({ series, since }: Trends): Change[] {
 export function findLatestJump(trend: Trend): Change[] {
   const { quantity, points, cost } = trend;
   if (cost !== undefined) return findCostJump(trend, cost);
-  if (quantity === undefined || points.length < 2) return [];
+  if (quantity === undefined) return findTimeJump(trend);
+  if (points.length < 2) return [];
   const { base, head, verdict, reason } = compareRecorded(quantity, points.slice(-2, -1), points.slice(-1));
   if (verdict !== 'more') return [];
   const note = `only the latest result shows it${reason === undefined ? '' : `, ${reason}`}`;
   const step = describeStep(trend, points.length - 1, [base, head]);
   return [{ ...step, direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note, isFolded: false }];
+}
+
+function findTimeJump(trend: Trend): Change[] {
+  const at = findRecentStep(trend);
+  if (at === undefined) return [];
+  const values = trend.points.map(({ value }) => value);
+  const levels = [medianOf(values.slice(trend.changes?.at(-1)?.at, at)), medianOf(values.slice(at))] as const;
+  const later = values.length - at;
+  const note = `only the latest ${later === 1 ? 'result shows' : `${later} results show`} it`;
+  return [{ ...describeStep(trend, at, levels), direction: 'worse', word: 'worse', note, isFolded: false }];
 }
 
 /** The cost is held against the highest of its earlier results, because the next result may differ as much as they did. */
@@ -78,7 +90,7 @@ function describePass(trends: Trends): Omit<Opening, 'exitCode'> {
   const worse = trendChanges(trends).filter(({ direction, isFolded }) => direction === 'worse' && !isFolded).length;
   const unjudged = since?.withNewSetUp ?? 0;
   const doubts = [
-    worse > 0 && `${plural(worse, 'change')} for the worse${since ? ', so far only in the latest result' : ''}`,
+    worse > 0 && `${plural(worse, 'change')} for the worse${since ? ', so far only in the latest results' : ''}`,
     unjudged > 0 &&
       `the newest ${unjudged === 1 ? 'result is' : `${unjudged} results are`} undecided, because the set-up changed: record more results with the new one`,
   ].filter(Boolean);

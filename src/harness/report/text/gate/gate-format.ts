@@ -187,6 +187,7 @@ const MINUTE_SECONDS = 60;
 /** Advice on getting a verdict for undecided or new benchmarks, if there is any. */
 export function adviceText(gate: Gate): string | undefined {
   const { subjects, added, exit, command, budgetSeconds } = gate;
+  if (gate.status === 'interrupted') return undefined;
   const hasCommand = command.some((arg) => arg.startsWith('--command'));
   if (
     subjects.length + gate.counts.length === 0 &&

@@ -35,7 +35,11 @@ export function nameTable([head = [], ...rows]: readonly Row[], { align, indent,
 /** Returns the longest start of all names that ends in a separator, and leaves something of each name. */
 function commonPrefix(names: readonly string[]): string {
   const [first = ''] = names;
-  const starts = [...first.matchAll(/\/|::|\.(?=\p{L})/gu)].map((match) => first.slice(0, match.index + match[0].length));
+  if (names.every((name) => name === first)) return '';
+  // The slash of a unit, as in 'ops/s', ends no part of the name.
+  const starts = [...first.replace(/ \S+\/\w+$/, '').matchAll(/\/|::|\.(?=\p{L})/gu)].map((match) =>
+    first.slice(0, match.index + match[0].length),
+  );
   const common = starts.findLast((start) => names.every((name) => name.startsWith(start) && name !== start)) ?? '';
   return common.length < MIN_PREFIX ? '' : common;
 }

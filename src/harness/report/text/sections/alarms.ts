@@ -13,7 +13,7 @@ import { describeConditions } from '../figures/run-conditions.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { type Alarm, type Block, paragraph, sentenceList } from '../layout/block.ts';
 import { phrase, quote } from '../layout/phrase.ts';
-import { describeWarnings } from '../verdict/reason-sentences.ts';
+import { describeFailureCauses, describeWarnings } from '../verdict/reason-sentences.ts';
 
 /** The page folds further sentences, so that the table of routes stays near the top. */
 const MAX_UNFOLDED = 3;
@@ -38,6 +38,7 @@ export function scenarioAlarms(scenario: ScenarioResult): Alarm[] {
     ...failedLoads(scenario),
     ...earlyEnd(scenario),
     ...listUnder('INVALID', 'do not use the numbers of this scenario:', scenario.invalid, 'bad'),
+    ...listUnder('CAUSE', 'these failures broke a threshold:', describeFailureCauses(scenario), 'bad'),
     ...listUnder('WARNING', 'this does not fail the run:', [...describeWarnings(scenario), ...describeConditions(scenario)]),
     ...listUnder('REDIRECTED', 'requests did not end where they were sent:', redirectedLoads(scenario)),
     ...listUnder(

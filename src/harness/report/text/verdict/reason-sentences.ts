@@ -3,7 +3,7 @@
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { describeDoubtful, describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
-import { nameOfCheck } from '../../../result/evidence.ts';
+import { isAboutFailures, nameOfCheck } from '../../../result/evidence.ts';
 import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { parseExpression, parseMetric, percentileWarning } from '../../../scenario/thresholds.ts';
@@ -19,8 +19,27 @@ import { theLoad } from '../../../result/shown-names.ts';
 /** Returns a sentence for each warning. Warnings do not fail the run. */
 export function describeWarnings(scenario: ScenarioResult): string[] {
   return reasonsFor(scenario)
-    .filter(isWarning)
+    .filter((reason) => isWarning(reason) && !causesFailedThreshold(reason, scenario))
     .flatMap((reason) => describeReason(reason, scenario) ?? []);
+}
+
+/** Names the routes behind a script's threshold on failures that has not held, the one with the most failures first. */
+export function describeFailureCauses(scenario: ScenarioResult): string[] {
+  const routes = scenario.requests?.filter(({ name }) => name !== undefined) ?? [];
+  if (!hasFailedThreshold(scenario) || routes.length < 2) return [];
+  return routes
+    .filter(({ failed }) => failed > 0)
+    .sort((a, b) => b.failed - a.failed)
+    .map(({ name, failed, count }) => `${name} failed in ${formatCount(failed)} of ${plural(count, 'request')}`);
+}
+
+function hasFailedThreshold({ thresholds }: ScenarioResult): boolean {
+  return thresholds.some((each) => !each.passed && each.onlyWarns !== true && each.script !== undefined && isAboutFailures(each));
+}
+
+/** Whether `describeFailureCauses` says what this warning would, which then is no mere warning. */
+function causesFailedThreshold({ kind }: Reason, scenario: ScenarioResult): boolean {
+  return (kind === 'never-succeeded' || kind === 'too-many-failures') && describeFailureCauses(scenario).length > 0;
 }
 
 /** Returns the sentence for one reason of a scenario. Undefined if another reason already says the same. */

@@ -10,7 +10,7 @@ import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import type { Mark } from '../layout/block.ts';
 import { operationFacts } from '../sections/faults.ts';
 import { answerRun } from './exit.ts';
-import { describeWarnings } from './reason-sentences.ts';
+import { describeFailureCauses, describeWarnings } from './reason-sentences.ts';
 import { targetWords } from './reasons.ts';
 import { askedThresholds, observedText, thresholdMarks } from './threshold-table.ts';
 import { VERDICT_MARKS } from './verdict-lines.ts';
@@ -35,7 +35,10 @@ export function showResult(run: Run, scenario: ScenarioResult, page: string): Pu
     verdict: { verdict: summary, commit: nameCommit(run) },
     reasons: [
       ...reasons.map((reason) => ({ kind: 'reason' as const, reason })),
-      ...describeWarnings(scenario).map((reason) => ({ kind: 'warning' as const, reason })),
+      ...[...describeFailureCauses(scenario), ...describeWarnings(scenario)].map((reason) => ({
+        kind: 'warning' as const,
+        reason,
+      })),
     ],
     judgements: [...listThresholds(scenario), ...listCheckers(scenario), ...listNamedChecks(scenario)]
       .sort((a, b) => TONE_ORDER.indexOf(a.tone) - TONE_ORDER.indexOf(b.tone))
