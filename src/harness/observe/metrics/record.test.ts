@@ -150,7 +150,7 @@ test('only what changed is written', async () => {
   const lines = () => readFileSync(path, 'utf8').split('\n');
   for (let at = 2; at < 100; at++) recorder.scraped(target, at, { families, tookMs: 1 });
   await recorder.close();
-  expect(lines().at(-2)).toBe('{"at":99,"of":0,"took":1,"changed":[]}');
+  expect(lines().at(-2)).toBe('{"at":99,"of":0,"took":1,"changed":[],"steps":[]}');
   expect(samplesOf(await exported()).filter((line) => line.startsWith('g{')).length).toBe(99_000);
 });
 
@@ -183,12 +183,21 @@ test('a record that was cut off is read up to there; anything else is refused wi
   expect((await readMetricsRecord(path)).scrapes.length).toBe(1);
   writeFileSync(path, whole.replace('{"target"', '{target'));
   await expect(readMetricsRecord(path)).rejects.toThrow(`${path}:2 is not JSON`);
-  writeFileSync(path, whole.replace('"version":1', '"version":9'));
-  await expect(readMetricsRecord(path)).rejects.toThrow('has version 9, and this Windtunnel reads version 1');
+  writeFileSync(path, whole.replace('"version":2', '"version":9'));
+  await expect(readMetricsRecord(path)).rejects.toThrow('has version 9, and this Windtunnel reads the versions up to 2');
   writeFileSync(path, '{"type":"invoke"}\n');
   await expect(readMetricsRecord(path)).rejects.toThrow(MetricsRecordError);
   writeFileSync(path, '');
   await expect(readMetricsRecord(path)).rejects.toThrow(MetricsRecordError);
+});
+
+test('a record of version 1 is read as it is', async () => {
+  const scrapes = [5, 7].map((value, at) => ({ at, of: 0, took: 1, changed: [[0, value]] }));
+  writeFileSync(
+    path,
+    [{ format: 'windtunnel-metrics', version: 1 }, ...scrapes].map((line) => `${JSON.stringify(line)}\n`).join(''),
+  );
+  expect((await readMetricsRecord(path)).scrapes).toEqual(scrapes);
 });
 
 test('a file that cannot be written ends the record, and throws nothing', async () => {
