@@ -196,6 +196,7 @@ test(
   async () => {
     using project = new Project({
       'bench/sizes.cjs': `const Benchmark = require('benchmark');
+      if (process.argv.slice(1).join() !== __filename) process.exit(1);
       for (var size of [1, 2])
         new Benchmark.Suite('of ' + size).add('sum', () => require('node:fs').writeFileSync('size', String(size))).run();
       size = 0;`,

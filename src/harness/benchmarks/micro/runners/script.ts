@@ -23,6 +23,8 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
     throw new Exit();
   };
   process.on('uncaughtException', stop);
+  // A script may choose its benchmarks by its arguments, or run them only if it is the program.
+  process.argv = [process.execPath, file];
   const load = async () => {
     const module = await importUserModule(file);
     if ([...offers.runners].some((name) => SCRIPT_RUNNERS.has(name))) await untilEnded();
