@@ -200,6 +200,9 @@ test(
       for (var size of [1, 2])
         new Benchmark.Suite('of ' + size).add('sum', () => require('node:fs').writeFileSync('size', String(size))).run();
       size = 0;`,
+      'bench/awaited.js': `import Benchmark from 'benchmark';
+      const run = (name) => new Promise((resolve) => new Benchmark.Suite().add(name, () => JSON.parse('[1]')).on('complete', resolve).run());
+      void (async () => { for (const name of ['one', 'two']) await run(name); })();`,
       'bench/chain.js': `import Benchmark from 'benchmark';
       const later = (deferred) => setImmediate(() => deferred.resolve());
       new Benchmark.Suite()
@@ -211,6 +214,7 @@ test(
         .run({ async: true });`,
     });
     execFileSync('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', 'benchmark@2'], { cwd: project.folder });
+    expect(outcomesOf(await project.measure('awaited/two'))).toEqual(['awaited/two: ok']);
     expect(outcomesOf(await project.measure('chain'))).toEqual(['chain/waits: ok', 'chain/next: ok']);
     expect(outcomesOf(await project.measure('sizes/of-1'))).toEqual(['sizes/of-1-sum: ok']);
     expect(project.read('size')).toBe('1');
