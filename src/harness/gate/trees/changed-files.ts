@@ -13,6 +13,9 @@ export interface ChangedPath {
   readonly head: Stats | undefined;
 }
 
+/** Vite's list of the packages that it has bundled has a hash of the tree's own path. The bundles themselves are compared. */
+const VITE_METADATA = /node_modules\/\.vite(st)?\/.*\/_metadata\.json$/;
+
 /**
  * Compares two trees by content. Uses synchronous calls for the reason that `copyFolder` gives.
  * @param equal remembers equal files between calls, so that a later call reads only those that were written since
@@ -29,6 +32,7 @@ export async function findChangedPaths(
     const [isFolder, isOtherFolder] = [one?.isDirectory() === true, other?.isDirectory() === true];
     if (!isFolder && !isOtherFolder) {
       const version = [path, one?.ino, one?.ctimeMs, one?.size, other?.ino, other?.ctimeMs, other?.size].join();
+      if (VITE_METADATA.test(path)) return;
       if (equal.has(version) || isEqual(base, head, path, one, other)) equal.add(version);
       else changed.push({ path, base: one, head: other });
       return;
