@@ -1,5 +1,6 @@
 // Runs a benchmark file that is a script. It may call `process.exit`, or continue asynchronously after its last line.
 
+import { setImmediate } from 'node:timers/promises';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { importUserModule } from '../../../../runtime/user-modules.ts';
@@ -23,6 +24,8 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
     throw new Exit();
   };
   process.on('uncaughtException', stop);
+  // A script may choose its benchmarks by its arguments, or run them only if it is the program.
+  process.argv = [process.execPath, file];
   const load = async () => {
     const module = await importUserModule(file);
     if ([...offers.runners].some((name) => SCRIPT_RUNNERS.has(name))) await untilEnded();
@@ -56,6 +59,8 @@ async function untilEnded(): Promise<void> {
   for (let seen = -1; seen !== offers.count;) {
     seen = offers.count;
     await offers.queue;
+    // Node emits 'beforeExit' again only after another turn of its event loop.
+    await setImmediate();
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = systemClock.scheduleBackground(SILENCE_MS, resolve);
     process.once('beforeExit', resolve);
