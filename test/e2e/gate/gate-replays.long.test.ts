@@ -91,7 +91,7 @@ test('a cache that the first request fills does not fail the login', NIGHTLY, as
 });
 
 test('a login that takes much longer does not pass', NIGHTLY, async () => {
-  const slow = makeShopWithLogin('await new Promise((resolve) => setTimeout(resolve, 2000));');
+  const slow = makeShopWithLogin('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);');
   const { exit } = await gateChange(makeShopWithLogin(''), slow, 96, ['--budget=20s']);
   expect(exit.reasons).toContainEqual(expect.stringContaining('a single login takes 2'));
 });

@@ -1,7 +1,6 @@
 // Runs a benchmark file that is a script. It may call `process.exit`, or continue asynchronously after its last line.
 
-import { setImmediate } from 'node:timers/promises';
-import { systemClock } from '../../../../runtime/clock.ts';
+import { sleep, systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { importUserModule } from '../../../../runtime/user-modules.ts';
 import { SCRIPT_RUNNERS } from '../file-kind.ts';
@@ -60,7 +59,7 @@ async function untilEnded(): Promise<void> {
     seen = offers.count;
     await offers.queue;
     // Node emits 'beforeExit' again only after another turn of its event loop.
-    await setImmediate();
+    await sleep(systemClock, 1);
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = systemClock.scheduleBackground(SILENCE_MS, resolve);
     process.once('beforeExit', resolve);

@@ -10,7 +10,7 @@ import { parseExpression, parseMetric, percentileWarning } from '../../../scenar
 import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { failureRows, mostFrequentFailure } from '../figures/failures.ts';
 import { noSuccessWords } from '../figures/loads-table.ts';
-import { formatCount } from '../../../../runtime/numbers.ts';
+import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { observedText, labelThresholds, warmUpWarning } from './threshold-table.ts';
 import { describeNoProgress, describeOutage, describeStillSlow, describeSubjectReason } from './subject-sentences.ts';
 import { checkedWords } from './verdict-lines.ts';
