@@ -3,7 +3,7 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, formatShare, plural } from '../../runtime/numbers.ts';
 import { perOperation } from '../result/documents/comparison.ts';
-import { type Gate, type GateSubject, shownValues } from '../result/documents/gate.ts';
+import { type Gate, type GateSubject, markLowerBound, shownValues } from '../result/documents/gate.ts';
 import { formatCost } from '../result/parts/costs.ts';
 import { nameQuestion, type PlannedQuestion, type Question } from '../result/parts/questions.ts';
 import { type CommandVerdict, completeAnswers, judgeQuestions } from './questions.ts';
@@ -83,7 +83,8 @@ export function worseText(subject: GateSubject): string {
   if (counted !== undefined)
     return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(counted.limit)}`;
   if (subject.plan !== undefined) return `${id}: ${plural(head, 'query has', 'queries have')} lost the ${subject.plan.lost}`;
-  if (subject.cost !== undefined) return `${id}: ${formatCost(base, subject.unit)} became ${formatCost(head, subject.unit)}`;
+  if (subject.cost !== undefined)
+    return `${id}: ${formatCost(base, subject.unit)} became ${markLowerBound(subject, 'head', formatCost(head, subject.unit))}`;
   if (subject.withData !== undefined || subject.brokenLimit !== undefined) return `${id}: ${subject.reason}`;
   if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
   const { ratio = NaN } = shownValues(subject);

@@ -49,7 +49,7 @@ function expectNear(value, known, allowance = 0) {
 }
 
 test('a run counts the bytes, pages and syncs of a write, and shows them', TIMEOUT, async () => {
-  const settings = { ...USUAL, leaderSyncs: 2, entryBytes: 20_000, logBytes: 1_000 };
+  const settings = { ...USUAL, leaderSyncs: 2, entryBytes: 20_000, logBytes: 1_000, zeroedBytes: 2 ** 20 };
   const { out, account } = await run(settings);
   const known = knownCosts(settings);
   const write = account('each write');
@@ -76,6 +76,16 @@ test('the gate fails for more syncs under a checked load, whichever member leads
   expect(worse).toContain('store each write: bytes to disk');
   expect(worse.filter((id) => id.includes('between members'))).toEqual([]);
   expect(subjects.find(({ id }) => id === 'store each write: bytes to disk').causes[0].name).toBe('store_syncs_total');
+});
+
+test.for([
+  ['a wait under concurrency', {}, { contendedMs: 200 }, 'under load: mean response time'],
+  ['a follower that never catches up', { fault: 'crash' }, { copyAfterMs: 60_000 }, 'crash of follower: time to catch up'],
+  ['a stall at every third fault', { fault: 'crash' }, { stallMs: 1_500, stallEvery: 3 }, 'crash of follower: longest gap'],
+])('the gate fails for %s', { ...TIMEOUT, tags: 'nightly' }, async ([, ofBoth, change, id]) => {
+  const { code, out, worse } = await gate({ ...USUAL, ...ofBoth }, { ...USUAL, ...ofBoth, ...change });
+  expect(code, out).toBe(94);
+  expect(worse, out).toContain(`store ${id}`);
 });
 
 test.for(seeds)('the cluster of the seed %d costs what it was built to', { ...TIMEOUT, tags: 'nightly' }, async (seed) => {

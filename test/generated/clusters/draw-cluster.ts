@@ -24,6 +24,14 @@ export interface ClusterSettings {
   readonly awayMs: number;
   readonly catchUpBytes: number;
   readonly stallMs: number;
+  /** The leader stalls only at every so many returns of a follower. */
+  readonly stallEvery: number;
+  /** A follower that returns gets nothing but heartbeats for this long. */
+  readonly copyAfterMs: number;
+  /** Each member fills its log with zeros at its start, in one write of this size. */
+  readonly zeroedBytes: number;
+  /** An operation waits this long if the leader has another one under way. */
+  readonly contendedMs: number;
 }
 
 type Change = (base: ClusterSettings) => Partial<ClusterSettings>;
@@ -44,6 +52,10 @@ export const USUAL: ClusterSettings = {
   awayMs: 600,
   catchUpBytes: 20_000,
   stallMs: 0,
+  stallEvery: 1,
+  copyAfterMs: 0,
+  zeroedBytes: 0,
+  contendedMs: 0,
 };
 
 /** Each harmful change, with the account and the figure that must fail the gate. */
@@ -57,6 +69,9 @@ const HARMFUL: readonly { readonly change: Change; readonly id: string; readonly
   { change: () => ({ lingerMs: 100 }), id: 'each write: time alone' },
   { change: () => ({ catchUpBytes: 2_000_000 }), id: 'of follower: bytes to catch up', needsFault: true },
   { change: () => ({ stallMs: 1_500 }), id: 'of follower: longest gap', needsFault: true },
+  { change: () => ({ stallMs: 1_500, stallEvery: 3 }), id: 'of follower: longest gap', needsFault: true },
+  { change: () => ({ copyAfterMs: 60_000 }), id: 'of follower: time to catch up', needsFault: true },
+  { change: () => ({ contendedMs: 200 }), id: 'under load: mean response time' },
 ];
 
 const HARMLESS: readonly Change[] = [
@@ -64,6 +79,7 @@ const HARMLESS: readonly Change[] = [
   ({ leader, members }) => ({ leader: (leader + 1) % members }),
   ({ entryBytes }) => ({ entryBytes: Math.round(1.1 * entryBytes) }),
   ({ heartbeatMs }) => ({ heartbeatMs: 1.5 * heartbeatMs }),
+  () => ({ zeroedBytes: 2 ** 20 }),
 ];
 
 /** Returns the settings of both commits, and the id of the figure that rose, if one did. */

@@ -11,12 +11,15 @@ const settings = JSON.parse(readFileSync(new URL('settings.json', import.meta.ur
 const [index, peerPort, data, ...peers] = process.argv.slice(2);
 const isLeader = Number(index) === settings.leader;
 const log = openSync(`${data}/log`, 'w');
+writeSync(log, Buffer.alloc(settings.zeroedBytes));
+fdatasyncSync(log);
 const values = new Map();
 const waiting = new Map();
 const leaked = [];
 const counts = { store_syncs_total: 0, store_catch_ups_total: 0 };
 let lastId = 0;
 let stalledUntilMs = 0;
+let underWay = 0;
 let toLeader;
 
 function send(socket, message, bytes = settings.messageBytes) {
@@ -55,11 +58,13 @@ function sync(times) {
 }
 
 function follow(address) {
-  const follower = { heardMs: undefined, socket: undefined };
+  const follower = { heardMs: undefined, copiedMs: 0, socket: undefined };
   const hear = async (message) => {
     if (isAway(follower)) {
       counts.store_catch_ups_total++;
-      stalledUntilMs = Date.now() + settings.stallMs;
+      if (counts.store_catch_ups_total % settings.stallEvery === 0) stalledUntilMs = Date.now() + settings.stallMs;
+      // One follower at most waits for its copy, so that a majority remains.
+      if (followers.every((each) => each.copiedMs <= Date.now())) follower.copiedMs = Date.now() + settings.copyAfterMs;
       send(follower.socket, {}, settings.catchUpBytes);
     }
     follower.heardMs = Date.now();
@@ -83,12 +88,18 @@ const followers = isLeader ? peers.map(follow) : [];
 
 function askMajority(message, bytes) {
   return awaitResponses(Math.floor((peers.length + 1) / 2), (id) => {
-    for (const follower of followers) if (!isAway(follower)) send(follower.socket, { ...message, id }, bytes);
+    for (const follower of followers)
+      if (!isAway(follower) && follower.copiedMs <= Date.now()) send(follower.socket, { ...message, id }, bytes);
   });
 }
 
 async function carryOut({ key, value }) {
   if (!isLeader) return awaitResponses(1, (id) => send(toLeader, { id, key, value }));
+  if (underWay++ > 0 && settings.contendedMs > 0) await sleep(settings.contendedMs);
+  return lead({ key, value }).finally(() => underWay--);
+}
+
+async function lead({ key, value }) {
   if (stalledUntilMs > Date.now()) await sleep(stalledUntilMs - Date.now());
   if (settings.leakBytes > 0) leaked.push(Buffer.alloc(settings.leakBytes, 1));
   if (value === undefined) {

@@ -85,17 +85,29 @@ function pairAccounts(base: readonly CostAccount[], head: readonly CostAccount[]
   const operations = counts.every(({ length }) => length > 0) ? Math.min(...counts.map(medianOf)) : undefined;
   return [...shown.values()].flatMap(({ cost: _cost, ...what }): CostRow[] => {
     const before = poolSamples(base, what);
-    const after = poolSamples(head, what).map((each) => each * findScale(what, base, head));
+    const scale = (each: number): number => each * findScale(what, base, head);
+    const after = poolSamples(head, what).map(scale);
     if (before.length === 0 || after.length === 0) return [];
-    const values = { base: summarise(what, before), head: summarise(what, after) };
+    const values = {
+      base: summarise(what, before, poolCutOff(base, what)),
+      head: summarise(what, after, poolCutOff(head, what).map(scale)),
+    };
     const service = findService(what, base, head);
     return [{ ...what, operations, through: first.through, fault: first.fault, ...values, service }];
   });
 }
 
 /** Other programs only add to the time of a single operation, so its lowest sample is the truest. */
-function summarise({ figure }: Pick<ShownCost, 'figure'>, samples: number[]): CostValue {
-  return { value: figure === 'aloneMs' ? Math.min(...samples) : medianOf(samples), samples };
+function summarise({ figure }: Pick<ShownCost, 'figure'>, samples: number[], cutOff: number[]): CostValue {
+  return {
+    value: figure === 'aloneMs' ? Math.min(...samples) : medianOf(samples),
+    samples,
+    ...(cutOff.length > 0 && { cutOff }),
+  };
+}
+
+function poolCutOff(accounts: readonly CostAccount[], { figure }: Pick<ShownCost, 'figure'>): number[] {
+  return figure === 'counter' ? [] : accounts.flatMap(({ figures }) => figures[figure]?.cutOff ?? []);
 }
 
 /** An account leaves out the counters that did not grow. */
@@ -122,7 +134,7 @@ function findService(
   base: readonly CostAccount[],
   head: readonly CostAccount[],
 ): CostRow['service'] {
-  if (figure === 'counter' || figure === 'aloneMs' || isFaultFigure(figure)) return undefined;
+  if (figure === 'counter' || figure === 'aloneMs' || figure === 'loadedMs' || isFaultFigure(figure)) return undefined;
   const samplesOf = (accounts: readonly CostAccount[], name: string): number[] =>
     accounts.flatMap(({ services }) => services?.[name]?.[figure]?.samples ?? []);
   const changes = [...new Set(head.flatMap(({ services = {} }) => Object.keys(services)))].flatMap((name) => {

@@ -1,6 +1,6 @@
 // The rule for costs: how far each figure may rise, and when samples make a rise certain. The gate, `compare` and `history` share it.
 
-import type { CostAccount, CostFigure } from '../../result/parts/costs.ts';
+import { COST_WORDS, type CostAccount, type CostFigure } from '../../result/parts/costs.ts';
 import { mannWhitney } from '../statistics/mann-whitney.ts';
 
 /** A figure has risen only if it exceeds the factor and also the allowances. */
@@ -27,6 +27,7 @@ const LIMITS: Readonly<Record<CostFigure | 'counter', CostLimit>> = {
   logBytes: { factor: 2, allowance: 32, idleAllowance: 1_024, error: 4_096 },
   counter: { factor: 1.25, allowance: 0.25, idleAllowance: 2, error: 3 },
   aloneMs: { factor: 2, allowance: 2 },
+  loadedMs: { factor: 3, allowance: 2 },
   unavailableMs: { factor: 1.5, allowance: 300 },
   longestGapMs: { factor: 1.5, allowance: 300 },
   responseMs: { factor: 3, allowance: 10 },
@@ -70,9 +71,7 @@ export function findFactor({ kind, figure }: CostScale): number {
 
 /** Whether equal code gives nearly equal samples, whatever the machine and the garbage collector do. */
 export function isSteadyCost(figure: CostScale['figure']): boolean {
-  return !['cpuMs', 'memoryBytes', 'aloneMs', 'unavailableMs', 'longestGapMs', 'responseMs', 'elections', 'catchUpMs'].includes(
-    figure,
-  );
+  return figure === 'counter' || (figure !== 'memoryBytes' && figure !== 'elections' && COST_WORDS[figure].unit !== 'ms');
 }
 
 /** Returns the limit for runs that were recorded separately, with a sample or two each. A time or a heap may pass it twice over. */

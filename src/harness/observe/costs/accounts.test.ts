@@ -148,3 +148,16 @@ test('a period gets its share of each recorded interval, and nothing of a member
   });
   expect(recorded.during({ fromMs: 2_000, toMs: 3_000 })).toMatchObject({ members: new Map([['db', {}]]), counters: undefined });
 });
+
+test('an account names the samples that were cut off', () => {
+  const crash = (catchUpMs, cutOff) => ({
+    kind: 'fault',
+    name: 'crash',
+    work: workOf({}),
+    operations: 1,
+    totals: { catchUpMs, elections: 1 },
+    cutOff,
+  });
+  const [{ figures }] = makeAccounts([crash(900, []), crash(2_500, ['catchUpMs'])], OPTIONS);
+  expect([figures.catchUpMs.cutOff, figures.elections.cutOff]).toEqual([[2_500], undefined]);
+});

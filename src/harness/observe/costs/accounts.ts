@@ -15,7 +15,9 @@ export interface CostSample extends Pick<CostAccount, 'kind' | 'name' | 'through
   /** The successful operations of the period. Undefined for an idle period, whose figures are for one second. */
   readonly operations: number | undefined;
   /** The figures that are no work of the members. */
-  readonly totals?: Partial<Record<FaultFigure | 'aloneMs', number>>;
+  readonly totals?: Partial<Record<FaultFigure | 'aloneMs' | 'loadedMs', number>>;
+  /** The totals that were still growing at the end of the period. */
+  readonly cutOff?: readonly FaultFigure[];
 }
 
 export interface AccountOptions {
@@ -38,7 +40,6 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
       rows,
     );
   };
-  const totals = samples.map((sample) => sample.totals ?? {});
   const services = [...new Set(samples.flatMap(({ work }) => [...work.members.keys()].map(options.serviceOf)))];
   const byService = services.map((service) => [service, readWork((member) => options.serviceOf(member) === service)] as const);
   const operations = samples.flatMap((sample) => sample.operations ?? []);
@@ -51,10 +52,23 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
     ...(fault && { fault }),
     ...(operations.length > 0 && { operations: Math.round(medianOf(operations)) }),
     ...(missed.length > 0 && { missedOperations: Math.round(medianOf(missed)) }),
-    figures: { ...summarise([...FAULT_FIGURES, 'aloneMs'], totals), ...readWork(() => true) },
+    figures: { ...summariseTotals(samples), ...readWork(() => true) },
     ...(services.length > 1 && { services: Object.fromEntries(byService) }),
     ...(counters && { counters }),
   } satisfies CostAccount;
+}
+
+function summariseTotals(samples: readonly CostSample[]): CostAccount['figures'] {
+  const totals = summarise(
+    [...FAULT_FIGURES, 'aloneMs', 'loadedMs'],
+    samples.map((sample) => sample.totals ?? {}),
+  );
+  for (const figure of FAULT_FIGURES) {
+    const cost = totals[figure];
+    const bounds = samples.flatMap((sample) => (sample.cutOff?.includes(figure) ? (sample.totals?.[figure] ?? []) : []));
+    if (cost !== undefined && bounds.length > 0) cost.cutOff = toCostValue(bounds).samples;
+  }
+  return totals;
 }
 
 function unitsOf({ operations, work }: CostSample): number {

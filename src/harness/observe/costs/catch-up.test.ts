@@ -32,7 +32,7 @@ test('the wait for a leader that reconnects late is part of the time', () => {
 });
 
 test('a member that never gets anything has not caught up by the end of the recovery', () => {
-  expect(measureCatchUp(record(away(Infinity, () => 0)), OUTAGE, REPLICAS)?.catchUpMs).toBe(3_000);
+  expect(measureCatchUp(record(away(Infinity, () => 0)), OUTAGE, REPLICAS)).toMatchObject({ catchUpMs: 3_000, isCutOff: true });
 });
 
 test('a restarted member may catch up before it is ready', () => {

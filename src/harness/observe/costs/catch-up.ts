@@ -18,6 +18,8 @@ export interface Outage {
 export interface CatchUp {
   readonly catchUpBytes: number;
   readonly catchUpMs: number;
+  /** Present if the targets had not caught up by the end of the recovery. Both figures are then lower bounds. */
+  readonly isCutOff?: true;
 }
 
 /** Two followers differ by up to a factor of 2 if only one passes requests on, and gets the responses. */
@@ -77,6 +79,7 @@ export function measureCatchUp(
   return {
     catchUpBytes: receivedBy(returning, returnMs - awayMs, untilMs) - usual(returnMs, untilMs),
     catchUpMs: (caughtUpMs ?? windowEndMs) - returnMs,
+    ...(caughtUpMs === undefined && { isCutOff: true }),
   };
 }
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { measureResponseTime } from './load-samples.ts';
+import { Availability } from '../../load/statistics/faults/availability.ts';
+import { measureOutage, measureResponseTime } from './load-samples.ts';
+import { OperationTimes } from './operation-times.ts';
 
 test.for([
   ['every second of the fault is slow', [1, 1, 60, 50, 1, 1], { responseMs: 50 }],
@@ -10,4 +12,35 @@ test.for([
   const timeline = medians.map((p50, second) => ({ atMs: second * 1_000, p50 }));
 
   expect(measureResponseTime({ timeline }, { fromMs: 1_200, toMs: 4_300 })).toEqual(expected);
+});
+
+test.for([
+  [3_000, 2_000, []],
+  [9_000, 4_000, ['unavailableMs', 'longestGapMs']],
+])('an outage from 1 s to %d ms counts as %d ms in a window that ends at 5 s', ([backMs, countedMs, cutOff]) => {
+  const availability = new Availability();
+  for (let dueMs = 0; dueMs < 10_000; dueMs += 10) {
+    const endMs = dueMs >= 1_000 && dueMs < backMs ? backMs : dueMs + 1;
+    availability.due(dueMs);
+    availability.settled(dueMs, 0, endMs);
+    availability.succeeded(endMs);
+  }
+
+  expect(measureOutage({ availability, hasWrites: false }, { fromMs: 1_000, toMs: 5_000 })).toEqual({
+    totals: { unavailableMs: countedMs, longestGapMs: countedMs },
+    cutOff,
+  });
+});
+
+test('the mean time under load has the waits of a few, but no failure and no think time', () => {
+  const times = new OperationTimes();
+  const end = (atMs, tookMs, more) => times.ended({ outcome: 'ok', sentMs: atMs - tookMs, atMs, ...more });
+  end(500, 400);
+  end(2_100, 1);
+  end(2_200, 51, { pausedMs: 50 });
+  end(2_300, 28);
+  end(2_400, 900, { outcome: 'info' });
+
+  expect(times.meanDuring({ fromMs: 1_000, toMs: 3_000 })).toBe(10);
+  expect(times.meanDuring({ fromMs: 1_000, toMs: 2_000 })).toBeUndefined();
 });

@@ -5,12 +5,14 @@ import { sum } from '../../../runtime/sum.ts';
 import type { PlannedFault } from '../../faults/scheduling/schedule.ts';
 import { UNAVAILABLE_GAP_MS } from '../../load/statistics/faults/availability.ts';
 import type { FigureSource } from '../../load/statistics/faults/fault-figures.ts';
+import type { FaultFigure } from '../../result/parts/costs.ts';
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { CostSample } from './accounts.ts';
 import { measureCatchUp } from './catch-up.ts';
 import { findEntry } from './cluster.ts';
 import { findLeaderAt, nameFault } from './fault-names.ts';
+import type { OperationTimes } from './operation-times.ts';
 import type { RecordedWork } from './recorded-work.ts';
 import { coversPeriod, type TrafficReading } from './traffic.ts';
 import { subtractIdle, type Work } from './work.ts';
@@ -23,12 +25,14 @@ export interface LoadRecords {
   readonly replicas: readonly Member[];
   readonly planned: readonly PlannedFault[];
   readonly idle: Work | undefined;
+  readonly times: Pick<OperationTimes, 'meanDuring'>;
 }
 
 export const UNDER_LOAD = 'under load';
 
 const SECOND_MS = 1_000;
 const MAX_LOAD_SAMPLES = 10;
+const OUTAGE_FIGURES = ['unavailableMs', 'longestGapMs'] as const;
 
 /** Returns the time from the end of the warm-up to the first fault. */
 export function findCalmPeriod({ phases, faults, durationMs }: LoadRecords['result']): Interval {
@@ -38,7 +42,7 @@ export function findCalmPeriod({ phases, faults, durationMs }: LoadRecords['resu
 
 /** Cuts the calm period into whole seconds of the timeline. A period without a whole second is one sample. */
 export function sampleLoad(records: LoadRecords): CostSample[] {
-  const { result, recorded, idle } = records;
+  const { result, recorded, idle, times } = records;
   const calm = findCalmPeriod(result);
   const first = Math.ceil(calm.fromMs / SECOND_MS);
   const seconds = Math.floor(calm.toMs / SECOND_MS) - first;
@@ -52,7 +56,9 @@ export function sampleLoad(records: LoadRecords): CostSample[] {
   return periods.flatMap((period): CostSample[] => {
     const operations = countSuccesses(result, period);
     const work = subtractIdle(recorded.during(period), idle);
-    return operations === 0 ? [] : [{ kind: 'load', name: UNDER_LOAD, through, work, operations }];
+    const loadedMs = times.meanDuring(period);
+    const totals = loadedMs === undefined ? {} : { loadedMs };
+    return operations === 0 ? [] : [{ kind: 'load', name: UNDER_LOAD, through, work, operations, totals }];
   });
 }
 
@@ -71,10 +77,13 @@ function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
   const laterStarts = result.faults.map((each) => each.startMs).filter((ms) => ms >= endMs && ms > startMs);
   const windowEndMs = Math.min(fault.windowEndMs ?? endMs, ...laterStarts);
   const window = { fromMs: startMs, toMs: windowEndMs };
-  const longestOutageMs = recorder.availability.longestOutage(startMs, windowEndMs, UNAVAILABLE_GAP_MS);
   const elected = result.roles.filter(({ role, atMs }) => role === 'leader' && atMs >= startMs && atMs <= windowEndMs);
   const countWritten = (member: string, period: Interval): number | undefined =>
     recorded.during(period).members.get(member)?.diskBytes;
+  const outage = measureOutage(recorder, window);
+  const catchUp = coversPeriod(traffic, window)
+    ? measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs, countWritten }, ids)
+    : undefined;
   return {
     kind: 'fault',
     name: nameFault(fault, planned, withRoles, findLeaderAt(result.roles, ids, startMs)),
@@ -84,14 +93,31 @@ function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
     operations: countSuccesses(result, window),
     missedOperations: countSuccesses(result, { fromMs: startMs, toMs: endMs }),
     totals: {
-      unavailableMs: recorder.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS),
-      longestGapMs: Math.max(longestOutageMs, recorder.hasWrites ? recorder.writes.longestGap(startMs, windowEndMs) : 0),
+      ...outage.totals,
       ...measureResponseTime(result, { fromMs: startMs, toMs: endMs }),
       ...(result.roles.some(({ role }) => role === 'leader') && { elections: elected.length }),
-      ...(coversPeriod(traffic, window) &&
-        measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs, countWritten }, ids)),
+      ...(catchUp && { catchUpBytes: catchUp.catchUpBytes, catchUpMs: catchUp.catchUpMs }),
     },
+    cutOff: catchUp?.isCutOff ? [...outage.cutOff, 'catchUpBytes', 'catchUpMs'] : outage.cutOff,
   };
+}
+
+/** Returns the times without service, and names those that were still growing at the end of the window. */
+export function measureOutage(
+  { availability, writes, hasWrites }: LoadRecords['recorder'],
+  { fromMs, toMs }: Interval,
+): { totals: Record<(typeof OUTAGE_FIGURES)[number], number>; cutOff: FaultFigure[] } {
+  const measureUntil = (untilMs: number) => ({
+    unavailableMs: availability.unavailable(fromMs, untilMs, UNAVAILABLE_GAP_MS),
+    longestGapMs: Math.max(
+      availability.longestOutage(fromMs, untilMs, UNAVAILABLE_GAP_MS),
+      hasWrites ? writes.longestGap(fromMs, untilMs) : 0,
+    ),
+  });
+  const totals = measureUntil(toMs);
+  const justBefore = measureUntil(toMs - 1);
+  const cutOff = OUTAGE_FIGURES.filter((each) => totals[each] > Math.max(UNAVAILABLE_GAP_MS, justBefore[each]));
+  return { totals, cutOff };
 }
 
 /**

@@ -17,6 +17,8 @@ export interface WorkRecords {
   readonly nameCounters: CounterNamer;
   /** Default: the logs were not watched. */
   readonly logs?: readonly LogReading[];
+  /** The bytes to disk so far, which replace those of `resources`. Default: no meter has counted them. */
+  readonly disks?: readonly LogReading[];
 }
 
 /** The interval between two successful scrapes of a member. */
@@ -35,12 +37,12 @@ export class RecordedWork {
   }
 
   during(period: Interval): Work {
-    const { traffic, resources, logs = [] } = this.#records;
+    const { traffic, resources, logs = [], disks = [] } = this.#records;
     const sent = toWork(coversPeriod(traffic, period) ? trafficBetween(traffic, period.fromMs, period.toMs) : new Map());
     const used = new Map(resources.map((each) => [each.member, readResources(each, period)]));
     return {
       durationMs: lengthOf(period),
-      members: joinMembers(sent.members, used, readLogs(logs, period)),
+      members: joinMembers(sent.members, used, readGrowth('logBytes', logs, period), readGrowth('diskBytes', disks, period)),
       counters: this.#readCounters(period),
       requestBytes: sent.requestBytes,
     };
@@ -109,7 +111,11 @@ function readResources({ at, figures }: MemberResources, period: Interval): Memb
   };
 }
 
-function readLogs(readings: readonly LogReading[], period: Interval): Map<string, MemberWork> {
+function readGrowth(
+  figure: 'logBytes' | 'diskBytes',
+  readings: readonly LogReading[],
+  period: Interval,
+): Map<string, MemberWork> {
   const at = readings.map(({ atMs }) => atMs);
   const members = new Map<string, MemberWork>();
   for (const member of readings.at(-1)?.sizes.keys() ?? []) {
@@ -118,7 +124,7 @@ function readLogs(readings: readonly LogReading[], period: Interval): Map<string
       readings.map(({ sizes }) => sizes.get(member) ?? null),
       period,
     );
-    if (growth.length > 0) members.set(member, { logBytes: integrate(growth) });
+    if (growth.length > 0) members.set(member, { [figure]: integrate(growth) });
   }
   return members;
 }

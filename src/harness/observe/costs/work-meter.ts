@@ -1,15 +1,20 @@
 // Reads the members' work at two instants. It serves single operations, whose periods are shorter than those of the run's records.
 
 import type { Clock } from '../../../runtime/clock.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import { type MetricsEndpoint, scrapeEndpoint } from '../metrics/run-metrics.ts';
 import { numberOf } from '../metrics/sample-line.ts';
 import { CpuMeter } from '../resources/cpu-meter.ts';
-import { diskOf, memoryOf } from '../resources/proc-files.ts';
+import { DiskMeter } from '../resources/disk-meter.ts';
+import { memoryOf, statOf, uptimeTicks } from '../resources/proc-files.ts';
 import { type LogReading, readLogSizes } from './log-sizes.ts';
 import type { CounterNamer } from './own-counters.ts';
 import { addUpTraffic, subtractTraffic, toWork, type Traffic } from './traffic.ts';
 import { addTo, joinMembers, type MemberWork, type Work } from './work.ts';
+
+/** An engine reports each container once a second. */
+const CONTAINERS_TIMEOUT_MS = 3_000;
 
 export interface WorkMeterOptions {
   readonly system: Pick<RunningSystem, 'network' | 'seen'>;
@@ -18,26 +23,30 @@ export interface WorkMeterOptions {
   readonly endpoints: readonly MetricsEndpoint[];
   readonly nameCounters: CounterNamer;
   readonly clock: Clock;
+  /** Ends the readings in the background. */
   readonly signal: AbortSignal;
   readonly onFailedScrape: (member: string, problem: string) => void;
 }
 
-interface ProcessTotals {
+interface ProcessMemory {
   readonly member: string;
-  readonly diskBytes: number | undefined;
-  readonly memoryBytes: number | undefined;
+  readonly startedTicks: number;
+  readonly memoryBytes: number;
 }
 
 interface WorkReading {
   readonly atMs: number;
   readonly traffic: Traffic | undefined;
-  readonly processes: ReadonlyMap<number, ProcessTotals>;
+  readonly processes: ReadonlyMap<number, ProcessMemory>;
+  readonly uptimeTicks: number;
+  readonly diskBytes: ReadonlyMap<string, number>;
   readonly logs: LogReading['sizes'];
 }
 
 export class WorkMeter {
   readonly #options: WorkMeterOptions;
   readonly #cpu: CpuMeter;
+  #disk: DiskMeter | undefined;
   /** The scrape that ended the previous period, which also begins the next. */
   #counters: ReadonlyMap<string, number> | undefined;
 
@@ -48,6 +57,7 @@ export class WorkMeter {
 
   /** Returns the work that the members do while `action` runs. Scrapes cost CPU time, so they lie outside that period. */
   async measure<Result>(action: () => Promise<Result>): Promise<{ readonly work: Work; readonly result: Result }> {
+    this.#disk ??= await this.#startDiskMeter();
     const countersBefore = this.#counters ?? (await this.#scrape());
     const before = await this.#read();
     const readCpu = this.#cpu.start();
@@ -59,20 +69,38 @@ export class WorkMeter {
     const logged = new Map([...subtractCounters(after.logs, before.logs)].map(([member, logBytes]) => [member, { logBytes }]));
     const work = {
       durationMs: after.atMs - before.atMs,
-      members: joinMembers(traffic.members, cpu, subtractProcesses(after.processes, before.processes), logged),
+      members: joinMembers(traffic.members, cpu, subtractMemory(after, before), subtractDisks(after, before), logged),
       counters: countersBefore && this.#counters && subtractCounters(this.#counters, countersBefore),
       requestBytes: traffic.requestBytes,
     };
     return { work, result };
   }
 
+  async #startDiskMeter(): Promise<DiskMeter> {
+    const { clock, signal } = this.#options;
+    await withTimeout(clock, CONTAINERS_TIMEOUT_MS, this.#cpu.ready, () => undefined);
+    return new DiskMeter(() => this.#cpu.findProcesses(), clock, signal);
+  }
+
   async #read(): Promise<WorkReading> {
     const { system, replicas, clock } = this.#options;
     const counters = await system.network?.counters().catch(() => undefined);
-    const processes = new Map<number, ProcessTotals>();
+    const processes = new Map<number, ProcessMemory>();
+    const ticks = uptimeTicks();
     for (const [member, pids] of this.#cpu.findProcesses())
-      for (const pid of pids) processes.set(pid, { member, diskBytes: diskOf(pid)?.written, memoryBytes: memoryOf(pid)?.own });
-    return { atMs: clock.now(), traffic: counters && addUpTraffic(counters, replicas), processes, logs: readLogSizes(system) };
+      for (const pid of pids) {
+        const startedTicks = statOf(pid)?.startedTicks;
+        const memoryBytes = memoryOf(pid)?.own;
+        if (startedTicks !== undefined && memoryBytes !== undefined) processes.set(pid, { member, startedTicks, memoryBytes });
+      }
+    return {
+      atMs: clock.now(),
+      traffic: counters && addUpTraffic(counters, replicas),
+      processes,
+      uptimeTicks: ticks,
+      diskBytes: this.#disk?.read() ?? new Map(),
+      logs: readLogSizes(system),
+    };
   }
 
   async #scrape(): Promise<ReadonlyMap<string, number> | undefined> {
@@ -93,18 +121,27 @@ export class WorkMeter {
   }
 }
 
-function subtractProcesses(after: WorkReading['processes'], before: WorkReading['processes']): Map<string, MemberWork> {
-  const members = new Map<string, MemberWork>();
-  for (const [pid, totals] of after) {
-    const work = members.get(totals.member) ?? {};
-    members.set(totals.member, work);
-    for (const figure of ['diskBytes', 'memoryBytes'] as const) {
-      const now = totals[figure];
-      // A process that is new has begun at 0.
-      if (now !== undefined) work[figure] = (work[figure] ?? 0) + now - (before.get(pid)?.[figure] ?? 0);
-    }
+/** Returns nothing if a process was found late, because a sum without its growth would be too low. */
+export function subtractMemory(
+  after: Pick<WorkReading, 'processes'>,
+  before: Pick<WorkReading, 'processes' | 'uptimeTicks'>,
+): Map<string, MemberWork> {
+  const grown = new Map<string, number>();
+  for (const [pid, { member, startedTicks, memoryBytes }] of after.processes) {
+    const earlier = before.processes.get(pid)?.memoryBytes;
+    if (earlier === undefined && startedTicks < before.uptimeTicks) return new Map();
+    addTo(grown, member, memoryBytes - (earlier ?? 0));
   }
-  return members;
+  return new Map([...grown].map(([member, memoryBytes]) => [member, { memoryBytes }]));
+}
+
+/** Returns nothing if a member was found late. */
+export function subtractDisks(
+  after: Pick<WorkReading, 'diskBytes'>,
+  before: Pick<WorkReading, 'diskBytes'>,
+): Map<string, MemberWork> {
+  if ([...after.diskBytes.keys()].some((member) => !before.diskBytes.has(member))) return new Map();
+  return new Map([...subtractCounters(after.diskBytes, before.diskBytes)].map(([member, diskBytes]) => [member, { diskBytes }]));
 }
 
 /** Libraries create a series at its first increment, so a counter that was absent has begun at 0. */

@@ -19,6 +19,8 @@ type FamilySeconds = ReadonlyMap<number, ProcessSeconds>;
 const NOT_FOR_REQUESTS = /^(windtunnel$|v8:ProfEvntProc|JFR |C[12] CompilerThre)/;
 
 export class CpuMeter {
+  /** Resolves when each container has reported its first process, or has ended. Never rejects. */
+  readonly ready: Promise<unknown>;
   readonly #members: readonly SeenMember[];
   readonly #containers = new Map<string, ContainerProcess>();
   #owners = new ProcessOwners();
@@ -30,7 +32,7 @@ export class CpuMeter {
   /** The first process of a container is known once its engine has reported its usage, which takes up to a second. */
   constructor(members: readonly SeenMember[], signal: AbortSignal) {
     this.#members = members;
-    for (const member of members) void this.#findContainer(member, signal);
+    this.ready = Promise.all(members.map((member) => this.#findContainer(member, signal)));
   }
 
   /** Returns a function that gives the milliseconds of each member since now. Members that cannot be read are absent. */

@@ -3,8 +3,6 @@
 import { sum } from '../../../runtime/sum.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
 import {
-  type DiskBytes,
-  diskOf,
   fileLimitOf,
   memoryOf,
   numbersIn,
@@ -14,10 +12,12 @@ import {
   type ThreadTimes,
   threadTimesOf,
 } from './proc-files.ts';
+import { WrittenBytes } from './written-bytes.ts';
 
 interface ProcessReading {
   readonly stat: ProcessStat;
-  readonly disk: DiskBytes | undefined;
+  readonly disk: { readonly read: number; readonly written: number } | undefined;
+  readonly writes: WrittenBytes;
   /** Times by thread id. The main thread is always read, and the other threads only while they are busy. */
   readonly times: ReadonlyMap<number, ThreadTimes>;
   readonly fileLimit: number | undefined;
@@ -74,7 +74,7 @@ export class FamilyUsage {
         0,
         growth(({ stat }) => stat.seconds),
       ) + Math.max(0, ofChildren);
-    const bytes = (kind: keyof DiskBytes) =>
+    const bytes = (kind: 'read' | 'written') =>
       Math.max(0, growth(({ disk }) => disk?.[kind] ?? 0) - sum(inherited, ({ disk }) => disk?.[kind] ?? 0));
     totals.diskReadBytes += bytes('read');
     totals.diskWrittenBytes += bytes('written');
@@ -112,5 +112,8 @@ function readProcess(pid: number, stat: ProcessStat, last: ProcessReading | unde
       const own = thread === pid ? undefined : threadTimesOf(pid, thread);
       if (own !== undefined) times.set(thread, own);
     }
-  return { stat, times, disk: diskOf(pid) ?? last?.disk, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
+  const writes = last?.writes ?? new WrittenBytes(pid);
+  const counters = writes.read();
+  const disk = counters === undefined ? last?.disk : { read: counters.read, written: writes.total };
+  return { stat, times, disk, writes, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
 }

@@ -1,6 +1,7 @@
 // Reads the files of /proc that say what a process uses. See proc(5).
 
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, constants, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { attempt } from '../../../runtime/attempt.ts';
 
 /** Clock ticks per second in /proc. Linux uses 100 on every architecture that Node runs on. */
 const TICKS = 100;
@@ -69,13 +70,49 @@ export function memoryOf(pid: number): { readonly own: number; readonly shared: 
 
 export interface DiskBytes {
   readonly read: number;
+  /** The sizes of the folios that got dirty, and direct writes. `WrittenBytes` corrects them. */
   readonly written: number;
+  /** Dirty bytes that were deleted before they reached the disk. */
+  readonly cancelled: number;
+  /** The bytes and the number of calls such as write(2), to files, sockets and pipes alike. */
+  readonly callBytes: number;
+  readonly calls: number;
 }
 
 /** Returns the bytes that a process read and wrote, including the children that it has waited for. */
 export function diskOf(pid: number): DiskBytes | undefined {
-  const [, bytes, written] = /^read_bytes: (\d+)\nwrite_bytes: (\d+)/m.exec(read(`/proc/${pid}/io`) ?? '') ?? [];
-  return bytes === undefined ? undefined : { read: Number(bytes), written: Number(written) };
+  const text = read(`/proc/${pid}/io`) ?? '';
+  const fields = /^wchar: (\d+)\n.*\nsyscw: (\d+)\nread_bytes: (\d+)\nwrite_bytes: (\d+)\ncancelled_write_bytes: (\d+)/m.exec(
+    text,
+  );
+  if (fields === null) return undefined;
+  const field = (at: number): number => Number(fields[at]);
+  return { callBytes: field(1), calls: field(2), read: field(3), written: field(4), cancelled: field(5) };
+}
+
+/** Returns the regular files that a process has open for writing. Their paths lie in /proc, and so reach into a container too. */
+export function listWrittenFiles(pid: number): { readonly path: string; readonly flags: number }[] {
+  return (numbersIn(`/proc/${pid}/fd`) ?? []).flatMap((file) => {
+    const path = `/proc/${pid}/fd/${file}`;
+    if (attempt(() => statSync(path).isFile()) !== true) return [];
+    const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(read(`/proc/${pid}/fdinfo/${file}`) ?? '')?.[1] ?? '0', 8);
+    return (flags & (constants.O_WRONLY | constants.O_RDWR)) === 0 ? [] : { path, flags };
+  });
+}
+
+/** Whether a process may write to files in ways that `calls` lacks: through a shared mapping, or directly and asynchronously. */
+export function writesWithoutCalls(pid: number): boolean {
+  const maps = attempt(() => readFileSync(`/proc/${pid}/maps`, 'latin1'));
+  // Shared memory has paths too, and every JVM maps a small file with its statistics.
+  const mapsFile = /^\S+ rw.s .* \/(?!dev\/|memfd:|SYSV|.*\/hsperfdata_)/m;
+  return (
+    maps === undefined || mapsFile.test(maps) || listWrittenFiles(pid).some(({ flags }) => (flags & constants.O_DIRECT) !== 0)
+  );
+}
+
+/** Returns the time since the machine's start, in the unit of `startedTicks`. */
+export function uptimeTicks(): number {
+  return Math.round(Number.parseFloat(read('/proc/uptime') ?? '') * TICKS);
 }
 
 export function openFilesOf(pid: number): number | undefined {

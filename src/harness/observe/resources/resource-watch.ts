@@ -138,7 +138,7 @@ export class ResourceWatch {
     this.#streams.set(id, { of: stream, end });
     const processes = new ContainerProcesses();
     void stream((usage, container) => {
-      const whole = { ...usage, ...(container && processes.read(container)) };
+      const whole = { ...usage, ...(container && processes.read(container, usage)) };
       this.#seriesOf(id, 'docker').add(this.#options.clock.wallTime(), whole);
     }, end.signal);
   }

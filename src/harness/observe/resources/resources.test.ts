@@ -88,6 +88,7 @@ test("a container's memory leaves out the page cache, in both versions of cgroup
     diskWrittenBytes: 7,
     diskReadBytes: 0,
   });
+  expect(usageOf({ cpu_stats, blkio_stats: { io_service_bytes_recursive: [] } }, {})?.diskWrittenBytes).toBeUndefined();
   expect(usageOf({ cpu_stats: { cpu_usage: { total_usage: 0 } } }, {})).toBeUndefined();
 });
 

@@ -168,6 +168,10 @@ const subject = z.strictObject({
       through: z.string().optional().describe('The role of the member that got the requests of these samples'),
       limit: z.number().min(0).describe('The highest value of HEAD that passes'),
       samples: z.strictObject({ base: z.array(z.number()), head: z.array(z.number()) }),
+      atLeast: z
+        .array(z.enum(['base', 'head']))
+        .optional()
+        .describe('The commits whose value is a lower bound, because the gate has stopped watching the recovery'),
     })
     .optional()
     .describe('Present for a cost of a cluster, which has no rounds'),
@@ -366,4 +370,9 @@ export function shownValues(subject: GateSubject): Record<'base' | 'head' | 'rat
 /** Returns the number that the `ratio` of an entry in accepted.json limits. Growth from 0 has no ratio, so that is HEAD's value. */
 export function findRatioToAccept({ first, withData, measure, head }: GateSubject): number | undefined {
   return first.ratio ?? (withData !== undefined && measure !== 'failures' ? head : undefined);
+}
+
+/** Puts 'at least' before the text of a cost that was cut off. */
+export function markLowerBound({ cost }: Pick<GateSubject, 'cost'>, side: 'base' | 'head', text: string): string {
+  return cost?.atLeast?.includes(side) === true ? `at least ${text}` : text;
 }

@@ -1,6 +1,7 @@
 // The costs in run.json: what an operation, an idle second and a fault cost the members together.
 
 import { z } from 'zod';
+import { highMedianOf } from '../../../runtime/median.ts';
 import { formatBytes, formatNanoseconds, formatValue } from '../../../runtime/numbers.ts';
 import { count } from '../fields.ts';
 
@@ -11,7 +12,7 @@ export type WorkFigure = (typeof WORK_FIGURES)[number];
 export const FAULT_FIGURES = ['unavailableMs', 'longestGapMs', 'responseMs', 'elections', 'catchUpBytes', 'catchUpMs'] as const;
 export type FaultFigure = (typeof FAULT_FIGURES)[number];
 
-export const COST_FIGURES = [...FAULT_FIGURES, ...WORK_FIGURES, 'aloneMs'] as const;
+export const COST_FIGURES = [...FAULT_FIGURES, ...WORK_FIGURES, 'aloneMs', 'loadedMs'] as const;
 export type CostFigure = (typeof COST_FIGURES)[number];
 
 export const COST_UNITS = ['count', 'bytes', 'ms'] as const;
@@ -33,11 +34,17 @@ export const COST_WORDS: Readonly<Record<CostFigure, { readonly name: string; re
   memoryBytes: { name: 'memory that stays', unit: 'bytes' },
   logBytes: { name: 'bytes logged', unit: 'bytes' },
   aloneMs: { name: 'time alone', unit: 'ms' },
+  loadedMs: { name: 'mean response time', unit: 'ms' },
 };
 
 const costValue = z.strictObject({
   value: z.number().min(0).describe('The median of the samples'),
   samples: z.array(z.number().min(0)).min(1),
+  cutOff: z
+    .array(z.number().min(0))
+    .min(1)
+    .optional()
+    .describe('The samples that were still growing at the end of the recovery, and so are lower bounds'),
 });
 export type CostValue = z.infer<typeof costValue>;
 
@@ -82,6 +89,7 @@ const costAccount = z.strictObject({
         .describe(
           'The time of the fastest tenth of single operations, averaged over the members. A wait for a timer shows in no other figure',
         ),
+      loadedMs: costValue.optional().describe('The mean time of an operation under load, from its sending to its response'),
       ...work,
     })
     .describe(
@@ -116,6 +124,11 @@ export function nameAccount({ name, through }: Pick<CostAccount, 'name' | 'throu
 
 export function isFaultFigure(figure: CostFigure): figure is FaultFigure {
   return (FAULT_FIGURES as readonly string[]).includes(figure);
+}
+
+/** Whether the median would be higher if the samples that were cut off had run to their ends. */
+export function isLowerBound({ samples, cutOff = [] }: Pick<CostValue, 'samples' | 'cutOff'>): boolean {
+  return cutOff.some((each) => each <= highMedianOf(samples));
 }
 
 /** Formats a cost. Every unit but bytes and milliseconds is a count. */

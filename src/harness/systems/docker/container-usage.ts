@@ -53,8 +53,9 @@ export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefi
   // leak.
   const own = memory['anon'] ?? memory['total_rss'];
   const transfers = disk?.io_service_bytes_recursive;
+  // The list is empty if the kernel keeps no statistics of the container's devices.
   const bytes = (kind: string): number | undefined =>
-    transfers ? sum(transfers, ({ op, value }) => (op.toLowerCase() === kind ? value : 0)) : undefined;
+    transfers?.length ? sum(transfers, ({ op, value }) => (op.toLowerCase() === kind ? value : 0)) : undefined;
   return {
     takenMs: Date.parse(stats.read ?? '') || undefined,
     cpuSeconds: nanoseconds / 1e9,

@@ -1,4 +1,5 @@
-// Decides what the result of one side is good for. No failing reason of a run is dropped.
+// Decides what the result of one side is good for. No failing reason of a run is dropped, but a violation takes both
+// sides to judge: see violations.ts.
 
 import { known } from '../../../../runtime/assert.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
@@ -6,16 +7,17 @@ import { mostFrequentFailure } from '../../../report/text/figures/failures.ts';
 import { noSuccessWords } from '../../../report/text/figures/loads-table.ts';
 import { describeReason } from '../../../report/text/verdict/reason-sentences.ts';
 import { observedText } from '../../../report/text/verdict/threshold-table.ts';
-import { isAboutFailures, loadsWithoutSuccess, nameOfCheck, unexcusedMemberFailures } from '../../../result/evidence.ts';
+import { isAboutFailures, loadsWithoutSuccess, unexcusedMemberFailures } from '../../../result/evidence.ts';
 import type { Reason } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { blamesSystem } from '../../../verdict/blame.ts';
 import { findFailedSubject, isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { findSpoiled } from '../../../verdict/lateness.ts';
-import { DisturbedError, ExperimentError, ViolationError } from '../../../compare/rounds/experiment.ts';
+import { DisturbedError, ExperimentError } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { SideRound } from './figures/figure.ts';
 import { failureShares } from './figures/request-figures.ts';
+import { findNewViolation, listViolations } from './violations.ts';
 
 /** A round says nothing about times, because a side has missed a threshold that is on something else. */
 export class MissedThresholdError extends DisturbedError {}
@@ -26,12 +28,10 @@ type RouteId = Pick<SentRequest, 'load' | 'operation'>;
  * Describes the failures of a side, if it had too many. Such a round counts only for the comparison of failures: only successes
  * are timed, so a side with many failures could look fast. Returns undefined if all figures count.
  * @param accepted routes whose failures do not keep the other routes from being timed
- * @throws ViolationError or ExperimentError if the scenario cannot be measured; DisturbedError if this round says nothing
+ * @throws ExperimentError if the scenario cannot be measured; DisturbedError if this round says nothing
  */
 export function checkSide(side: Side, result: ScenarioResult, accepted: readonly RouteId[] = []): string | undefined {
   const name = side.toUpperCase();
-  const wrong = result.checks.find(({ verdict }) => verdict === 'violated');
-  if (wrong !== undefined) throw new ViolationError(`${name} gave wrong responses: ${nameOfCheck(wrong)} is violated`);
   if (result.status === 'failed') throw new ExperimentError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
   const [memberFailure] = unexcusedMemberFailures(result);
   if (memberFailure !== undefined) throw new ExperimentError(`${name}: ${memberFailure.reason}`);
@@ -83,7 +83,7 @@ export async function judgeTrial(round: AsyncIterable<[Side, SideRound]>, accept
   const hasRisen = failureShares(resultOf('head')).some(
     ({ name, value = 0 }) => value > (inBase.get(name) ?? 0) + MIN_FAILURE_GAP,
   );
-  const head = findFailure('head');
+  const head = findNewViolation(listViolations(resultOf('head')), listViolations(resultOf('base'))) ?? findFailure('head');
   return { base: findFailure('base'), head, failsMoreInHead: hasRisen || head !== undefined };
 }
 
@@ -102,8 +102,8 @@ function describeFailures(result: ScenarioResult): string | undefined {
   return failed && (describeReason(failed, result) ?? failed.kind);
 }
 
-/** Every failing reason spoils a round, except a threshold on times or rates: the gate judges those by comparing the sides. */
+/** Every failing reason spoils a round, except a violation and a threshold on times or rates: the gate judges those by comparing the sides. */
 function spoilsRound(reason: Reason, result: ScenarioResult): boolean {
   const isOnTimes = 'threshold' in reason && findSpoiled(result).some((each) => each === result.thresholds[reason.threshold]);
-  return !isWarning(reason) && !isOnTimes;
+  return !isWarning(reason) && !isOnTimes && reason.kind !== 'violation';
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -170,6 +170,24 @@ test.each<[string, Partial<ScenarioResult>, Error]>([
   expect(readdirSync(folder)).toEqual([]);
 });
 
+test('a violation in BASE keeps its history, and the rounds go on whichever side runs first', async () => {
+  const profiles = new Map();
+  const checks = [{ checker: 'linearizability', verdict: 'violated', operations: 1, durationMs: 1, counts: {} }];
+  let runs = 0;
+  const run = async (_, options) => {
+    const side = options.program === sides.base.program ? 'base' : 'head';
+    writeFileSync(join(options.folder, 'history.jsonl'), `${side} ${++runs}`);
+    return resultOf('closed', 5, { historyFiles: ['history.jsonl'], checks: runs > 2 ? checks : [] });
+  };
+  const experiment = new ScenarioExperiment(scenarioOf({ closed }), { sides, folder, profiles, run });
+  for (let round = 0; round < 3; round++) expect(await experiment.play('first', surroundings())).toEqual([expect.anything()]);
+  expect(Object.fromEntries([...profiles].map(([name, content]) => [name, String(content)]))).toEqual({
+    'example-head-violation/history.jsonl': 'head 3',
+    'example-base-violation/history.jsonl': 'base 4',
+  });
+  expect(experiment.summary.notes).toContainEqual(expect.stringMatching(/^BASE .* not the cause.* example-base-violation/));
+});
+
 const NO_SUCCESS = { loads: [{ load: 'closed', ended: 9, ok: 0, failed: 9, dropped: 0, runningMs: 1, okPerSecond: 0 }] };
 
 test.for<[Partial<ScenarioResult>, string]>([
@@ -292,7 +310,9 @@ test.for(REASON_KINDS.filter((kind) => kind !== 'low-percentile'))(
   async (kind) => {
     const faults = [{ kind: 'crash', target: 'n1', nodes: [], startMs: 0, endMs: 1, proof: { proven: true, observations: [] } }];
     const result = resultOf('closed', 5, { faults, ...withReason(kind, 'closed', new Random(1).fork(kind)) });
-    const experiment = experimentOf(scenarioOf({ closed }), () => result);
+    // A violation counts only if BASE lacks it.
+    const ofBase = kind === 'violation' ? resultOf('closed', 5) : result;
+    const experiment = experimentOf(scenarioOf({ closed }), (side) => (side === 'base' ? ofBase : result));
     const why = await experiment.play('first', surroundings()).then(
       ([throughput]) => throughput ?? experiment.metrics[0]?.doubt,
       (error: Error) => error.message,

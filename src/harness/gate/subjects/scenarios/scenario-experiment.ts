@@ -24,6 +24,7 @@ import {
   type Pair,
   type RoundKind,
   type Surroundings,
+  ViolationError,
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { listReplicas } from '../../../observe/costs/cluster.ts';
@@ -53,6 +54,7 @@ import { answerDeaths, answerOmitted } from './scenario-questions.ts';
 import { SideSessions } from './side-sessions.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
+import { findNewViolation } from './violations.ts';
 import { listNames } from '../../../report/text/comparison/change.ts';
 import { makeLabeller } from '../../../report/text/gate/gate-changes.ts';
 import { askRoute } from '../../lists/listed-ids.ts';
@@ -194,7 +196,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { restartedBecause } = this.#sessions;
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.hasRounds;
-    const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
+    const notes = [
+      ...(hasTurns ? withConstantLoads(this.#scenario).notes : []),
+      ...(this.#counts?.notes ?? []),
+      ...this.notes,
+      ...this.#launcher.violations.notes,
+    ];
     const countedCosts = this.#costs?.subjects.filter(({ cost }) => cost !== undefined).length ?? 0;
     const counted = {
       name: this.id,
@@ -403,19 +410,30 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
     let missed: MissedThresholdError | undefined;
-    for await (const [side, round] of this.#sessions.playRound(surroundings)) {
-      surroundings.signal.throwIfAborted();
-      if (rounds.size === 0) this.#slicedRounds += Number(this.#sessions.isSliced);
-      rounds.set(side, round);
+    const check = (side: Side, { result }: SideRound): void => {
       try {
-        const doubt = checkSide(side, round.result, this.#acceptedFailures);
+        const doubt = checkSide(side, result, this.#acceptedFailures);
         if (doubt !== undefined) doubts.push(doubt);
       } catch (error) {
         // The other side must still run, to show whether it keeps the threshold.
         if (!(error instanceof MissedThresholdError)) throw error;
         missed ??= error;
       }
+    };
+    const { violations } = this.#launcher;
+    let unchecked: SideRound | undefined;
+    for await (const [side, round] of this.#sessions.playRound(surroundings)) {
+      surroundings.signal.throwIfAborted();
+      if (rounds.size === 0) this.#slicedRounds += Number(this.#sessions.isSliced);
+      rounds.set(side, round);
+      violations.add(side, round.result);
+      const violation = findNewViolation(violations.found.head, violations.found.base);
+      if (violation !== undefined && rounds.has('base')) throw new ViolationError(violation);
+      // Only BASE's round can show whether the change is the cause.
+      if (violation !== undefined) unchecked = round;
+      else check(side, round);
     }
+    if (unchecked !== undefined) check('head', unchecked);
     if (!this.#hasTurns && doubts.length === 0)
       this.#limits.add(known(rounds.get('base'), 'BASE has run').result, known(rounds.get('head'), 'HEAD has run').result);
     if (missed !== undefined) throw missed;

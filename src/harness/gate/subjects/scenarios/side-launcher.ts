@@ -19,11 +19,14 @@ import type { SideRound } from './figures/figure.ts';
 import { type RunningSide, startSide } from './running-side.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
+import { Violations } from './violations.ts';
 import { RouteTable } from '../../../result/routes/route-table.ts';
 
 export interface SideLauncherOptions extends Pick<SideOptions, 'virtualMachine'> {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
   readonly folder: string;
+  /** Gets the files for the folder of gate.json. */
+  readonly profiles?: Map<string, string | Uint8Array>;
   /** Shared by all loads that a scenario tries, so that their routes get the same names. */
   readonly learnedRoutes?: RouteTable['learned'];
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
@@ -49,6 +52,7 @@ export class SideLauncher {
   readonly #name: string;
   readonly #options: SideLauncherOptions;
   readonly routeTable: RouteTable;
+  readonly violations: Violations;
   /** The sides whose latest `start` has failed. */
   readonly failedSides = new Set<Side>();
   /** Whether each further system gets random numbers of its own, because the systems may share a server. */
@@ -58,6 +62,7 @@ export class SideLauncher {
 
   constructor(scenarioName: string, options: SideLauncherOptions) {
     this.routeTable = new RouteTable(options.learnedRoutes);
+    this.violations = new Violations(scenarioName, options.profiles);
     this.#name = scenarioName;
     this.#options = options;
   }
@@ -153,6 +158,7 @@ export class SideLauncher {
       factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
     const options = { ...this.#optionsFor(side, surroundings, cleanup), ...more, memberTracing };
     const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
+    await this.violations.keep(side, result, options.folder);
     return { result, routes: counter.take() };
   }
 

@@ -1,7 +1,7 @@
 // Describes the subjects of a gate as changes.
 
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { type Acceptance, type Gate, type GateSubject, shownValues } from '../../../result/documents/gate.ts';
+import { type Acceptance, type Gate, type GateSubject, markLowerBound, shownValues } from '../../../result/documents/gate.ts';
 import { experimentOf, isRequestFigure, splitId } from '../../../result/routes/parse-names.ts';
 import { showFigure, showUrlNumber } from '../../../result/shown-names.ts';
 import { formatCost } from '../../../result/parts/costs.ts';
@@ -59,8 +59,8 @@ export function gateChanges(gate: Gate): GateChange[] {
       ...nameSubject(subject),
       quantity: measure === 'failures' ? measure : counted?.quantity,
       isCost: cost !== undefined,
-      base: { value: base, text: brokenLimit?.base ?? valueText(subject, base) },
-      head: { value: head, text: brokenLimit?.head ?? valueText(subject, head) },
+      base: { value: base, text: brokenLimit?.base ?? markLowerBound(subject, 'base', valueText(subject, base)) },
+      head: { value: head, text: brokenLimit?.head ?? markLowerBound(subject, 'head', valueText(subject, head)) },
       ratio,
       direction: counted !== undefined && verdict === 'same' ? 'small' : DIRECTIONS[verdict],
       word: wordText(subject),

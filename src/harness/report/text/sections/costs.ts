@@ -7,6 +7,7 @@ import {
   type CostFigure,
   FAULT_FIGURES,
   formatCost,
+  isLowerBound,
   nameAccount,
   unitOfCounter,
   WORK_FIGURES,
@@ -24,6 +25,7 @@ const HEADS: Readonly<Record<CostFigure, string>> = {
   memoryBytes: 'memory',
   logBytes: 'logged',
   aloneMs: 'alone',
+  loadedMs: 'mean time',
   unavailableMs: 'no service',
   longestGapMs: 'longest gap',
   responseMs: 'response time',
@@ -52,7 +54,10 @@ export function costSection({ costs }: ScenarioResult): Section {
   });
   const faultRows = faults.map((account) => ({ name: nameAccount(account), figures: account.figures }));
   const parts = [
-    [...figureTable('costs', [...WORK_FIGURES, 'aloneMs'], workRows), paragraph(LEGEND, { indent: 4, tone: 'faint' })],
+    [
+      ...figureTable('costs', [...WORK_FIGURES, 'aloneMs', 'loadedMs'], workRows),
+      paragraph(LEGEND, { indent: 4, tone: 'faint' }),
+    ],
     figureTable('until recovery from', FAULT_FIGURES, faultRows),
     counterTable(accounts),
     sentenceList(
@@ -96,7 +101,7 @@ function counterTable(accounts: readonly CostAccount[]): Block[] {
 
 function formatFigure(figures: CostAccount['figures'], figure: CostFigure): string | undefined {
   const cost = figures[figure];
-  return cost && formatCost(cost.value, COST_WORDS[figure].unit);
+  return cost && `${isLowerBound(cost) ? 'at least ' : ''}${formatCost(cost.value, COST_WORDS[figure].unit)}`;
 }
 
 /** Returns the screen's lines on a cluster's faults. Other systems have only the page's section. */
@@ -113,6 +118,7 @@ export function describeFaultCosts({ costs }: ScenarioResult): string[] {
       gap === unavailable ? undefined : `longest gap ${gap}`,
       elections === undefined ? undefined : plural(elections, 'election'),
       catchUp && `${catchUp} to catch up${figures.catchUpMs?.value ? ` in ${formatFigure(figures, 'catchUpMs')}` : ''}`,
+      catchUp === undefined && figures.catchUpMs?.cutOff ? `${formatFigure(figures, 'catchUpMs')} to catch up` : undefined,
     ].filter((each) => each !== undefined);
     return facts.length === 0 ? [] : `${account.name} cost: ${facts.join(', ')}`;
   });

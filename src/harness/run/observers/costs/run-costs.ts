@@ -14,10 +14,13 @@ import { hasCheckedLoad, listReplicas } from '../../../observe/costs/cluster.ts'
 import { computeRatios } from '../../../observe/costs/counter-ratios.ts';
 import { findCalmPeriod, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
 import { type LogReading, readLogSizes } from '../../../observe/costs/log-sizes.ts';
+import { OperationTimes } from '../../../observe/costs/operation-times.ts';
 import { makeCounterNamer } from '../../../observe/costs/own-counters.ts';
 import { RecordedWork } from '../../../observe/costs/recorded-work.ts';
 import type { TrafficReading } from '../../../observe/costs/traffic.ts';
 import { WorkMeter } from '../../../observe/costs/work-meter.ts';
+import { CpuMeter } from '../../../observe/resources/cpu-meter.ts';
+import { DiskMeter } from '../../../observe/resources/disk-meter.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
@@ -35,6 +38,8 @@ export class RunCosts implements Observer {
   readonly #replicas: readonly Member[];
   readonly #traffic: TrafficReading[] = [];
   readonly #logs: LogReading[] = [];
+  readonly #disks: LogReading[] = [];
+  readonly #times = new OperationTimes();
   readonly #failedScrapes = new Map<string, string>();
   #planned: readonly PlannedFault[] = [];
   #single: SingleSamples = { samples: [], idle: undefined, notSeen: [] };
@@ -50,17 +55,21 @@ export class RunCosts implements Observer {
     const ofTraffic = watchTraffic(run, elapsedMs, this.#replicas, this.#traffic);
     const readLogs = (): void => void this.#logs.push({ atMs: elapsedMs(), sizes: readLogSizes(run.system) });
     let stopLogs: Cancel | undefined;
+    const ended = new AbortController();
     return {
       ...ofTraffic,
+      listeners: this.#replicas.length === 0 ? [] : [this.#times],
       begin: (load) => {
         this.#planned = load.plannedFaults;
         ofTraffic.begin?.(load);
         if (this.#replicas.length === 0) return;
+        if (run.options.isForCosts === true) this.#watchDisks(run, elapsedMs, ended.signal);
         readLogs();
         stopLogs = every(run.options.clock, LOG_INTERVAL_MS, readLogs);
       },
       end: async (...args) => {
         stopLogs?.();
+        ended.abort();
         await ofTraffic.end?.(...args);
       },
     };
@@ -97,6 +106,20 @@ export class RunCosts implements Observer {
     return { describe: (result) => this.#describe(result, run, earlier) };
   }
 
+  /** A container that restarts would escape the meter. So containers keep the run's records, which the meter only keeps accurate. */
+  #watchDisks({ system: { seen = [] }, options: { clock } }: LaunchedRun, elapsedMs: () => number, signal: AbortSignal): void {
+    const processes = new CpuMeter(seen, signal);
+    const meter = new DiskMeter(() => processes.findProcesses(), clock, signal);
+    if (seen.some(({ usage }) => usage !== undefined)) return;
+    const read = (): void => void this.#disks.push({ atMs: elapsedMs(), sizes: meter.read() });
+    read();
+    const stop = every(clock, LOG_INTERVAL_MS, read);
+    signal.addEventListener('abort', () => {
+      stop();
+      read();
+    });
+  }
+
   /** Replicas of a stateless service have no roles, and do not talk to each other. */
   get #isCluster(): boolean {
     if (this.#replicas.length === 0) return false;
@@ -112,7 +135,14 @@ export class RunCosts implements Observer {
   ): Partial<ScenarioResult> {
     const { isLaunched, members, counterRatios = [] } = factsOf(this.#scenario.system);
     const nameCounters = makeCounterNamer(this.#scenario);
-    const recorded = new RecordedWork({ traffic: this.#traffic, resources, memberSeries, nameCounters, logs: this.#logs });
+    const recorded = new RecordedWork({
+      traffic: this.#traffic,
+      resources,
+      memberSeries,
+      nameCounters,
+      logs: this.#logs,
+      disks: this.#disks,
+    });
     // A member that catches up has far larger batches, so the ratios end at the first fault.
     const calmUntilMs = findCalmPeriod(result).toMs;
     const nodeFigures = computeRatios(counterRatios, recorded.during({ fromMs: 0, toMs: calmUntilMs }));
@@ -128,6 +158,7 @@ export class RunCosts implements Observer {
       replicas: this.#replicas,
       planned: this.#planned,
       idle,
+      times: this.#times,
     };
     const accounts = makeAccounts([...samples, ...sampleLoad(records), ...sampleFaults(records)], {
       serviceOf: (member) => members.find(({ id }) => id === member)?.service || member,

@@ -3,13 +3,15 @@
 import type { PairedCosts } from '../../../../compare/figures/cost-rows.ts';
 import type { AimedFault } from '../../../../observe/costs/fault-names.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
-import { nameOfCheck, unexcusedMemberFailures } from '../../../../result/evidence.ts';
+import { unexcusedMemberFailures } from '../../../../result/evidence.ts';
 import type { CostAccount } from '../../../../result/parts/costs.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { withoutCounts } from '../counts/judge-counts.ts';
+import { findNewViolation, listViolations } from '../violations.ts';
+import type { CostParts } from './cost-parts.ts';
 import { describeRisenCounters, type JudgedCost, toCostSubjects } from './judge-costs.ts';
 
 export interface SideRun {
@@ -25,13 +27,10 @@ export interface CostEvidence {
   readonly judged: readonly JudgedCost[];
 }
 
-export interface AskedCosts {
+export interface AskedCosts extends Pick<CostParts, 'played' | 'skipped'> {
   readonly scenario: string;
   /** Whether no timed rounds follow. */
   readonly isLastWord: boolean;
-  readonly played: readonly AimedFault[];
-  readonly skipped: readonly AimedFault[];
-  readonly whySkipped: string;
 }
 
 export interface ComparedCosts {
@@ -79,7 +78,7 @@ export function answerCosts(evidence: CostEvidence, asked: AskedCosts): Compared
   };
 }
 
-function listGaps({ runs, paired }: CostEvidence, { played, skipped, whySkipped }: AskedCosts): Gap[] {
+function listGaps({ runs, paired }: CostEvidence, { played, skipped }: AskedCosts): Gap[] {
   const ofSide = (side: Side): SideRun[] => runs.filter((run) => run.side === side);
   const accounts = runs.flatMap(({ result }) => result?.costs?.accounts ?? []);
   const compared = new Set(paired.rows.map(({ account }) => account));
@@ -92,7 +91,7 @@ function listGaps({ runs, paired }: CostEvidence, { played, skipped, whySkipped 
   return [
     ...listCasualties(runs),
     ...unseen,
-    ...skipped.map((aim) => ({ what: nameAim(aim), reason: whySkipped })),
+    ...skipped.map(({ aim, reason }) => ({ what: nameAim(aim), reason })),
     ...unproven.map((aim) => ({ what: nameAim(aim), reason: explainFault(aim, runs) })),
     ...paired.unlike.map(({ name }) => ({ what: name, reason: UNLIKE_REASON })),
     ...paired.onlyInHead.map(({ name }) => ({ what: name, reason: 'only HEAD had samples of it' })),
@@ -145,11 +144,8 @@ function listCasualties(runs: readonly SideRun[]): Gap[] {
     : [{ what: 'a run with all its members', reason, isOfHead: findCasualty('base') === undefined }];
 }
 
-/** Describes the first history that has violated its model. */
+/** Describes the first violation that only HEAD has. */
 export function findViolation(runs: readonly SideRun[]): string | undefined {
-  for (const { side, result } of runs) {
-    const wrong = result?.checks.find(({ verdict }) => verdict === 'violated');
-    if (wrong !== undefined) return `${side.toUpperCase()} gave wrong responses: ${nameOfCheck(wrong)} is violated`;
-  }
-  return undefined;
+  const listOf = (side: Side) => runs.flatMap((run) => (run.side === side && run.result ? listViolations(run.result) : []));
+  return findNewViolation(listOf('head'), listOf('base'));
 }

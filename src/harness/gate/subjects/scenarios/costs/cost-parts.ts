@@ -10,20 +10,29 @@ import { type FaultGroup, type FaultPlan, planCalmRun, planFaultRun, planFaults 
 
 /** The times of one look. A look at both parts and a second one at the faults fit into 90 s, with the starts of three processes. */
 const LOAD_MS = 4_000;
+/** The looks that follow a doubt have a longer load, so that each meets work that comes in bursts. */
+const LONG_LOAD_MS = 8_000;
+/** With fewer repetitions of a long fault, the looks that follow a doubt could not settle it. */
+const CONFIRMING_REPEATS = 3;
 const SINGLES_MS = 10_000;
 const FAULTS_MS = 22_000;
 const SINGLES = { rounds: 4, idleMs: 700, batchesMs: 800, maxOperations: 2_000, timeoutMs: 5_000, mayPrecedeTeardown: true };
 /** A leak shows only once it outgrows the free room of a heap, so the looks that follow a doubt have longer batches. */
 const LONG_SINGLES = { ...SINGLES, rounds: 3, batchesMs: 2_400 };
 
+export interface LookOrder {
+  /** `search`: one sample of each fault shows whether the recovery is long enough. `confirmation`: a figure has risen. */
+  readonly purpose: 'first' | 'search' | 'confirmation';
+  /** The faults that need more samples. Empty in the first look. */
+  readonly open: readonly AimedFault[];
+  /** Default: the short recovery of the first look. */
+  readonly recoveryMs?: number | undefined;
+}
+
 export interface CostPart {
   readonly step: string;
   readonly isAbout: (account: Pick<CostAccount, 'kind'>) => boolean;
-  /** @param open the faults that need more samples. Empty in the first look */
-  readonly plan: (
-    open: readonly AimedFault[],
-    isFirst: boolean,
-  ) => { scenario: ValidScenario; singleOperations?: SingleOperationPlan };
+  readonly plan: (order: LookOrder) => { scenario: ValidScenario; singleOperations?: SingleOperationPlan };
 }
 
 export interface CostParts {
@@ -31,8 +40,7 @@ export interface CostParts {
   /** Undefined if there is no fault to play. */
   readonly disturbed: CostPart | undefined;
   readonly played: readonly AimedFault[];
-  readonly skipped: readonly AimedFault[];
-  readonly whySkipped: string;
+  readonly skipped: readonly { readonly aim: AimedFault; readonly reason: string }[];
 }
 
 /** @param runsAtOnce whether both sides run at the same time. Otherwise each gets half of the time */
@@ -41,24 +49,25 @@ export function planCostParts(scenario: ValidScenario, seed: number, runsAtOnce:
   const calm: CostPart = {
     step: 'counting the costs of operations',
     isAbout: ({ kind }) => kind !== 'fault',
-    plan: (_, isFirst) => ({
-      scenario: planCalmRun(scenario, LOAD_MS),
-      singleOperations: { ...(isFirst ? SINGLES : LONG_SINGLES), limitMs: share * SINGLES_MS },
+    plan: ({ purpose }) => ({
+      scenario: planCalmRun(scenario, purpose === 'first' ? LOAD_MS : LONG_LOAD_MS),
+      singleOperations: { ...(purpose === 'first' ? SINGLES : LONG_SINGLES), limitMs: share * SINGLES_MS },
     }),
   };
   const faults = planFaults(scenario, seed, share * FAULTS_MS);
   const planned = faults.groups.flatMap((group) => group.faults).map(aimOf);
-  const leftOut = faults.leftOut.map(aimOf);
   const uneven = findUnevenLoad(scenario);
   if (uneven !== undefined)
-    return { calm, disturbed: undefined, played: [], skipped: [...planned, ...leftOut], whySkipped: uneven };
+    return { calm, disturbed: undefined, played: [], skipped: planned.map((aim) => ({ aim, reason: uneven })) };
   const disturbed: CostPart = {
     step: 'repeating the faults',
     isAbout: ({ kind }) => kind === 'fault',
-    plan: (open) => ({ scenario: planFaultRun(scenario, { ...faults, groups: selectGroups(scenario, faults, open) }) }),
+    plan: ({ purpose, open, recoveryMs = faults.recoveryMs }) => {
+      const plan = { ...faults, recoveryMs, groups: selectGroups(scenario, faults, open) };
+      return { scenario: planFaultRun(scenario, plan, purpose === 'confirmation' ? CONFIRMING_REPEATS : 1) };
+    },
   };
-  const whySkipped = 'the scenario has too many faults to repeat them all';
-  return { calm, disturbed: planned.length > 0 ? disturbed : undefined, played: planned, skipped: leftOut, whySkipped };
+  return { calm, disturbed: planned.length > 0 ? disturbed : undefined, played: planned, skipped: [] };
 }
 
 function selectGroups(scenario: ValidScenario, { groups }: FaultPlan, open: readonly AimedFault[]): readonly FaultGroup[] {

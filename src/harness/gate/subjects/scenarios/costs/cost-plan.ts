@@ -18,13 +18,11 @@ import { findUnevenLoad, withConstantLoads } from '../turn-plan.ts';
 const WARM_UP_MS = 1_000;
 /** The load before the first fault shows which member gets the requests. */
 const LEAD_MS = 1_000;
-/** A fault gets shorter until it fits so many times. With a second system, that gives the rank test its six samples. */
+/** A recovery gets shorter until the faults fit so many times. With a second system, that gives the rank test its six samples. */
 const WANTED_REPEATS = 3;
 const MAX_REPEATS = 4;
-/** Faults that take up to this share of their time come twice. That is three faults of the shortest length. */
+/** Faults that take up to this share of their time come twice. That is three faults of 3 s. */
 const MAX_DOUBLED_SHARE = 0.75;
-/** A fault must outlast an election timeout. Those of usual Raft libraries end within 2 s. */
-const MIN_FAULT_MS = 3_000;
 const MIN_RECOVERY_MS = 2_500;
 /** The load ends with the last recovery. Slow restarts may delay that up to this multiple of the planned time. */
 const MAX_STRETCH = 3;
@@ -41,8 +39,6 @@ export interface FaultPlan {
   readonly recoveryMs: number;
   /** The time that the groups may take together. */
   readonly limitMs: number;
-  /** The faults that did not fit. */
-  readonly leftOut: readonly ValidFault[];
 }
 
 /** Returns the scenario with `loadMs` of load after a warm-up, and without faults. Uneven loads are only shortened. */
@@ -54,31 +50,34 @@ export function planCalmRun(scenario: ValidScenario, loadMs: number): ValidScena
   return { ...plain, loads, totalDurationMs, warmupMs: 0 };
 }
 
-/** @param limitMs the time for all repetitions */
+/**
+ * Each fault keeps its length, because only the user knows what it must outlast: a failure detector, a lease or a backoff.
+ * @param limitMs the time for all repetitions
+ */
 export function planFaults(scenario: ValidScenario, seed: number, limitMs: number): FaultPlan {
   const planned = faultsOf(scenario, seed);
   const { scenario: named = [], nemesis: drawn = [] } = Object.groupBy(planned, ({ by }) => by);
   const oneOfEach = new Map(drawn.toReversed().map(({ fault }) => [classifyFault(aimOf(fault), []), fault]));
-  const all = distinct([
+  const groups = distinct([
     ...groupFaults(named.map(({ fault }) => fault)),
     ...[...oneOfEach.values()].flatMap((each) => groupFaults([each])),
   ]);
   const wantedMs = limitMs / WANTED_REPEATS;
-  const recoveryMs = shorten(scenario.recoveryMs, wantedMs / cycleMs(all, scenario.recoveryMs), MIN_RECOVERY_MS);
-  const share = (wantedMs - all.length * recoveryMs) / cycleMs(all, 0);
-  const short = all.map((group) => shortenGroup(group, share));
-  // Each fault should be seen once, even if that takes longer than the repetitions of a single one.
-  const groups = short.filter((_, at) => at === 0 || cycleMs(short.slice(0, at + 1), recoveryMs) <= 2 * limitMs);
-  return { groups, recoveryMs, limitMs, leftOut: short.slice(groups.length).flatMap(({ faults }) => faults) };
+  const fittingMs = (wantedMs - cycleMs(groups, 0)) / Math.max(1, groups.length);
+  const recoveryMs = Math.floor(Math.min(scenario.recoveryMs, Math.max(fittingMs, MIN_RECOVERY_MS)));
+  return { groups, recoveryMs, limitMs };
 }
 
-/** Returns the scenario that repeats the plan's faults. Those that cannot be repeated come last. */
-export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limitMs }: FaultPlan): ValidScenario {
+/**
+ * Returns the scenario that repeats the plan's faults. Those that cannot be repeated come last.
+ * @param minRepeats applies even if the repetitions then exceed the plan's time
+ */
+export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limitMs }: FaultPlan, minRepeats = 1): ValidScenario {
   const { repeated = [], single = [] } = Object.groupBy(groups, ({ isRepeatable }) => (isRepeatable ? 'repeated' : 'single'));
   const fitting = Math.floor((limitMs - cycleMs(single, recoveryMs)) / cycleMs(repeated, recoveryMs));
   // One sample is often far off by chance, and the look that would correct it takes longer than a second repeat.
   const fewest = cycleMs(groups, recoveryMs) <= MAX_DOUBLED_SHARE * limitMs ? 2 : 1;
-  const repeats = repeated.length === 0 ? 0 : Math.min(MAX_REPEATS, Math.max(fewest, fitting));
+  const repeats = repeated.length === 0 ? 0 : Math.min(MAX_REPEATS, Math.max(minRepeats, fewest, fitting));
   const faults: ValidFault[] = [];
   let atMs = WARM_UP_MS + LEAD_MS;
   for (const group of [...Array.from({ length: repeats }, () => repeated).flat(), ...single]) {
@@ -140,16 +139,4 @@ function distinct(groups: readonly FaultGroup[]): FaultGroup[] {
 
 function cycleMs(groups: readonly FaultGroup[], recoveryMs: number): number {
   return sum(groups, ({ lengthMs }) => lengthMs + recoveryMs);
-}
-
-function shorten(ms: number, share: number, minMs: number): number {
-  return Math.floor(Math.min(ms, Math.max(ms * share, minMs)));
-}
-
-function shortenGroup(group: FaultGroup, share: number): FaultGroup {
-  const shortestMs = Math.min(...group.faults.map(({ durationMs }) => durationMs));
-  const scale = shortestMs === 0 ? 1 : shorten(shortestMs, share, MIN_FAULT_MS) / shortestMs;
-  const scaled = (ms: number): number => Math.round(ms * scale);
-  const faults = group.faults.map((fault) => ({ ...fault, atMs: scaled(fault.atMs), durationMs: scaled(fault.durationMs) }));
-  return { ...group, faults, lengthMs: scaled(group.lengthMs) };
 }

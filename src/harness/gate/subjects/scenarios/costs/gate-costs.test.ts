@@ -4,6 +4,7 @@ import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
 import { suggestRatio } from '../../../../report/text/gate/gate-format.ts';
 import { validateScenario } from '../../../../scenario/validate.ts';
+import { worseText } from '../../../../verdict/gate-questions.ts';
 import { accept } from '../../../lists/accepted.ts';
 import { withTrafficOfServices } from '../former-traffic-ids.ts';
 import { planFaultRun, planFaults } from './cost-plan.ts';
@@ -187,6 +188,35 @@ test('a violation fails the gate at once', async () => {
   expect([subjects, runs.length]).toMatchObject([[{ verdict: 'failed', violated: true }], 2]);
 });
 
+describe('a violation in BASE', () => {
+  const violating = (symptoms, diskBytes = 12_288) => ({
+    checks: [{ verdict: 'violated', checker: 'set', symptoms }],
+    costs: { accounts: [writes({ diskBytes })], notSeen: [] },
+  });
+
+  test.for([
+    ['only', () => [writes({ diskBytes: 30_000 })], 'store each write: bytes to disk slower'],
+    ['and in HEAD', () => violating(['lost'], 30_000), 'store each write: bytes to disk slower'],
+  ])('%s does not stop the comparison', async ([, ofHead, expected]) => {
+    expect((await gate((side) => (side === 'base' ? violating(['lost']) : ofHead()))).verdicts).toEqual([expected]);
+  });
+
+  test.for([
+    [2, []],
+    [Infinity, ['store failed']],
+  ])('that comes only with the faults of its look %d', async ([look, expected]) => {
+    const play = (side, { faults }, earlier) =>
+      faults.length > 0 && earlier === (side === 'base' ? look : 0) ? violating(['lost']) : [writes()];
+    const { subjects } = await gate(play, { scenario: makeStore({ faults: [CRASH] }) });
+    expect(subjects.filter(({ violated }) => violated).map(({ verdict }) => `store ${verdict}`)).toEqual(expected);
+  });
+
+  test('does not excuse another kind of violation in HEAD', async () => {
+    const { subjects } = await gate((side) => violating(side === 'base' ? ['lost'] : ['lost', 'unexpected']));
+    expect(subjects[0]).toMatchObject({ violated: true, reason: expect.stringContaining('HEAD gave wrong responses') });
+  });
+});
+
 describe('elections that take one to two timeouts', () => {
   const scenario = makeStore({ faults: [CRASH] });
 
@@ -235,8 +265,14 @@ describe('the plan of faults', () => {
     );
   };
 
-  test('shortens a long fault until it fits three times', () => {
-    expect(planOf([{ ...CRASH, duration: '1m' }])).toEqual(['crash 2000+3500', 'crash 8000+3500', 'crash 14000+3500']);
+  test('keeps the length of each fault, and repeats a long one less often', () => {
+    expect(planOf([{ ...CRASH, duration: '7s' }])).toEqual(['crash 2000+7000', 'crash 11500+7000']);
+    expect(planOf([{ ...CRASH, duration: '1m' }])).toEqual(['crash 2000+60000']);
+  });
+
+  test('leaves out no fault', () => {
+    const faults = [20, 21, 22].map((seconds, at) => ({ ...CRASH, at: `${at + 1}m`, duration: `${seconds}s` }));
+    expect(planOf(faults)).toEqual(['crash 2000+20000', 'crash 24500+21000', 'crash 48000+22000']);
   });
 
   test('keeps overlapping faults together, and deletes data only once, at the end', () => {
@@ -301,4 +337,102 @@ test('three faults each come twice in the first look', () => {
   const faults = [CRASH, { ...CRASH, target: 'follower', at: '20s' }, { ...CRASH, kind: 'pause', at: '40s' }];
   const scenario = makeStore({ faults });
   expect(planFaultRun(scenario, planFaults(scenario, 1, 22_000)).faults).toHaveLength(6);
+});
+
+describe('a time that the recovery cuts off', () => {
+  const gateCatchUp = (baseMs, headMs) =>
+    gate(
+      (side, { faults, recoveryMs }) => {
+        if (faults.length === 0) return [writes()];
+        const neededMs = side === 'base' ? baseMs : headMs;
+        const samples = faults.map((_, at) => Math.min(neededMs + at, recoveryMs));
+        const catchUpMs = { value: samples[0], samples, ...(neededMs > recoveryMs && { cutOff: samples }) };
+        return [{ ...crashes({}), figures: { catchUpMs } }];
+      },
+      { scenario: makeStore({ faults: [CRASH] }) },
+    );
+  const findRow = ({ subjects }) => subjects.find(({ id }) => id.endsWith('time to catch up'));
+
+  test.for([
+    [0, 60_000],
+    [2_000, 60_000],
+    [5_000, 60_000],
+    [30_000, Infinity],
+  ])('fails as a lower bound if %d ms became %d ms', async ([baseMs, headMs]) => {
+    const row = findRow(await gateCatchUp(baseMs, headMs));
+    expect(row).toMatchObject({ verdict: 'slower', base: expect.closeTo(baseMs, -1), cost: { atLeast: ['head'] } });
+    expect(worseText(row)).toContain('became at least');
+  });
+
+  test.for([
+    [2_000, 2_000, 4],
+    [2_000, 3_900, 6],
+    [8_000, 8_000, 6],
+    [30_000, 35_000, 8],
+  ])('is measured to its end, and passes, if %d ms became %d ms', async ([baseMs, headMs, systems]) => {
+    const compared = await gateCatchUp(baseMs, headMs);
+    expect(findRow(compared)).toMatchObject({ verdict: 'same', head: expect.closeTo(headMs, -1) });
+    expect(compared.runs).toHaveLength(systems);
+  });
+
+  test('is not called the same if neither commit ever recovers', async () => {
+    const row = findRow(await gateCatchUp(Infinity, Infinity));
+    expect(row).toMatchObject({ verdict: 'undecided', notRequired: true, cost: { atLeast: ['base', 'head'] } });
+  });
+});
+
+describe('an outage at four of ten faults', () => {
+  const tally = (baseShare, headShare) =>
+    Promise.all(
+      Array.from({ length: 100 }, (_, seed) => {
+        const random = new Random(seed);
+        const play = (side, { faults }) => {
+          const drawGap = () => (random.chance(side === 'base' ? baseShare : headShare) ? 2_000 : 20) * (1 + random.float());
+          return faults.length === 0 ? [writes()] : [crashes({ longestGapMs: faults.map(drawGap) })];
+        };
+        return gate(play, { scenario: makeStore({ faults: [CRASH] }), seed });
+      }),
+    );
+
+  test('fails in most gates, and the row says how often it came', async () => {
+    const rows = (await tally(0, 0.4)).flatMap(({ subjects }) => subjects.filter(({ verdict }) => verdict === 'slower'));
+    expect(rows.length).toBeGreaterThan(75);
+    expect(rows.filter(({ reason }) => /^at \d+ of \d+ faults$/.test(reason)).length).toBeGreaterThan(60);
+  });
+
+  test.for([0.1, 0.4])('passes if both commits have it at a share of %d', async (share) => {
+    expect((await tally(share, share)).filter(({ verdicts }) => verdicts.length > 0).length).toBeLessThanOrEqual(2);
+  });
+});
+
+describe('work in bursts', () => {
+  const STEADY = [12_000, 12_100, 11_900, 12_000];
+
+  test.for([
+    ['fails by its mean', () => [12_000, 90_000, 12_100, 11_900], ['store each write: bytes to disk slower'], 8],
+    ['passes at once if it adds up to the same', () => [0, 48_000, 0, 0], [], 2],
+    ['passes if it comes only once', (earlier) => (earlier === 0 ? [12_000, 90_000, 12_100, 11_900] : STEADY), [], 6],
+  ])('%s', async ([, ofHead, expected, systems]) => {
+    const play = (side, _, earlier) => [
+      { ...writes(), figures: sampled({ diskBytes: side === 'head' ? ofHead(earlier) : STEADY }) },
+    ];
+    const { verdicts, runs } = await gate(play);
+    expect([verdicts, runs.length]).toEqual([expected, systems]);
+  });
+});
+
+test.for([
+  [10, { 'mean response time': 'slower', 'bytes to disk': 'same' }],
+  [1, { 'mean response time': 'same', 'bytes to disk': 'faster' }],
+])('larger batches are a lower cost only if nobody waits for them: %d ms', async ([headMs, expected]) => {
+  const underLoad = (loadedMs, diskBytes) => [
+    {
+      kind: 'load',
+      name: 'under load',
+      operations: 500,
+      figures: sampled({ loadedMs: around(loadedMs), diskBytes: around(diskBytes) }),
+    },
+  ];
+  const { subjects } = await gate((side) => (side === 'base' ? underLoad(1, 12_000) : underLoad(headMs, 2_000)));
+  expect(Object.fromEntries(subjects.map(({ cost, verdict }) => [cost.figure, verdict]))).toEqual(expected);
 });

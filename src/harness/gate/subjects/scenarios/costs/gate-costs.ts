@@ -1,11 +1,10 @@
 // Counts the costs of a cluster in both commits. A look runs a short scenario on a fresh system of each side. A part of the account
-// gets further looks while one of its figures has risen without being certain, or while the sides cannot be compared.
+// gets further looks while one of its figures has risen without being certain or was cut off, or while the sides cannot be compared.
 
 import { awaitAll } from '../../../../../runtime/wait.ts';
-import { pairCosts, type PairedCosts } from '../../../../compare/figures/cost-rows.ts';
+import { pairCosts } from '../../../../compare/figures/cost-rows.ts';
 import { costLimit } from '../../../../compare/figures/cost-rule.ts';
 import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
-import type { AimedFault } from '../../../../observe/costs/fault-names.ts';
 import { listLimitedCounters, nameCounter } from '../../../../observe/costs/own-counters.ts';
 import type { CostAccount } from '../../../../result/parts/costs.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
@@ -14,8 +13,10 @@ import { type Side, SIDES } from '../../benchmarks/paired-round.ts';
 import type { ScenarioSide } from '../scenario-sides.ts';
 import type { SideLauncher } from '../side-launcher.ts';
 import { answerCosts, type ComparedCosts, type CostEvidence, findViolation, type SideRun } from './cost-answers.ts';
-import { type CostPart, planCostParts } from './cost-parts.ts';
-import { type CostRules, hasRisen, judgeCosts, type JudgedCost } from './judge-costs.ts';
+import { type CostPart, type LookOrder, planCostParts } from './cost-parts.ts';
+import { planLongerRecovery, withoutReplaced } from './cut-off-times.ts';
+import { type CostRules, hasRisen, judgeCosts, type JudgedCost, keepWorst } from './judge-costs.ts';
+import { MAX_RARE_LOOKS, withRareRise } from './rare-rises.ts';
 import { withSteadyRise } from './steady-rises.ts';
 
 /** No look begins that would end later, unless the gate would otherwise pass over a rise or a gap. */
@@ -31,14 +32,14 @@ export interface CostGateOptions extends Omit<CostRules, 'scenario' | 'namedCoun
   readonly onStep?: ((step: string) => void) | undefined;
 }
 
-interface Look {
+interface Look extends LookOrder {
   readonly part: CostPart;
-  readonly open: readonly AimedFault[];
 }
 
 interface PlayedLook {
   readonly part: CostPart;
   readonly tookMs: number;
+  readonly recoveryMs: number;
   readonly runs: readonly SideRun[];
 }
 
@@ -77,7 +78,7 @@ class CostGate {
     const endMs = clock.now() + TIME_LIMIT_MS;
     const { calm, disturbed, ...faults } = planCostParts(this.#scenario, random.seed, this.#runsAtOnce);
     const parts = disturbed === undefined ? [calm] : [calm, disturbed];
-    await this.#play({ part: calm, open: [] });
+    await this.#play({ part: calm, purpose: 'first', open: [] });
     if (this.#evidence.runs.every(({ result }) => result?.costs?.isCluster === false)) return undefined;
     for (let look = this.#chooseLook(parts, endMs); look !== undefined; look = this.#chooseLook(parts, endMs))
       await this.#play(look);
@@ -86,24 +87,29 @@ class CostGate {
 
   get #evidence(): CostEvidence {
     const runs = this.#played.flatMap((each) => each.runs);
-    const paired = pairRuns(runs);
-    const rowsOfLooks = this.#played.map((each) => pairRuns(each.runs).rows);
+    const looks = this.#played.map((each) => listAccounts(each, this.#played));
+    const paired = pairCosts(
+      looks.flatMap(({ base }) => base),
+      looks.flatMap(({ head }) => head),
+    );
+    const rowsOfLooks = looks.map(({ base, head }) => pairCosts(base, head).rows);
     // A single system of each side may have had bad luck, such as a follower that never caught up.
     const requireSecondLook = (each: JudgedCost): JudgedCost => {
-      const looks = this.#played.filter(({ part }) => part.isAbout(each.row)).length;
-      return each.trend === 'certain' && looks < 2 ? { ...each, trend: 'likely' } : each;
+      const played = this.#played.filter(({ part }) => part.isAbout(each.row)).length;
+      return each.trend === 'certain' && played < 2 ? { ...each, trend: 'likely' } : each;
     };
     const judged = judgeCosts(paired.rows, this.#rules).map(requireSecondLook);
-    // A gate that has failed takes no further looks for a small rise.
-    if (judged.some(({ decides, trend }) => decides && trend === 'certain')) return { runs, paired, judged };
-    return { runs, paired, judged: judged.map((each) => withSteadyRise(each, rowsOfLooks, this.#rules)) };
+    // A gate that has failed takes no further looks for a small or rare rise.
+    if (judged.some(({ decides, trend }) => decides && trend === 'certain')) return { runs, paired, judged: keepWorst(judged) };
+    const withSteady = judged.map((each) => withSteadyRise(each, rowsOfLooks, this.#rules));
+    return { runs, paired, judged: keepWorst(withSteady.map((each) => withRareRise(each, rowsOfLooks, this.#rules))) };
   }
 
   #chooseLook(parts: readonly CostPart[], endMs: number): Look | undefined {
     const evidence = this.#evidence;
-    if (findViolation(evidence.runs) !== undefined) return undefined;
+    if (findViolation(evidence.runs) !== undefined) return this.#retryBase();
     const unplayed = parts.find((part) => !this.#played.some((each) => each.part === part));
-    if (unplayed !== undefined) return { part: unplayed, open: [] };
+    if (unplayed !== undefined) return { part: unplayed, purpose: 'first', open: [] };
     const { unlike, onlyInBase, onlyInHead } = evidence.paired;
     const risen = evidence.judged.filter((each) => each.decides && hasRisen(each));
     const hasFailed = risen.some(({ trend }) => trend === 'certain');
@@ -111,25 +117,41 @@ class CostGate {
       const looks = this.#played.filter((each) => each.part === part);
       const doubts = risen.filter(({ row, trend }) => part.isAbout(row) && trend !== 'certain');
       const unpaired = [...unlike, ...onlyInBase, ...onlyInHead].filter(part.isAbout);
+      const cutOff = evidence.judged.filter(({ row, isCutOff }) => isCutOff && !hasFailed && part.isAbout(row));
+      const open = [...[...doubts, ...cutOff].map(({ row }) => row), ...unpaired].flatMap(({ fault }) => fault ?? []);
+      const recoveryMs = looks.at(-1)?.recoveryMs ?? 0;
+      // A rise that is likely needs no longer recovery to be confirmed.
+      const longer =
+        doubts.some(({ trend }) => trend === 'likely') && looks.length === 1 ? undefined : planLongerRecovery(cutOff, recoveryMs);
+      if (longer !== undefined)
+        return { part, purpose: longer.isSearch ? 'search' : 'confirmation', open, recoveryMs: longer.recoveryMs };
       const need = findNeed({
-        looks: looks.length,
+        looks: looks.filter((each) => each.recoveryMs === recoveryMs).length,
         doubts,
         hasFailed,
         isUnpaired: unpaired.length > 0,
         isLost: onlyInBase.some(part.isAbout),
       });
       const fits = looks.every(({ tookMs }) => this.#surroundings.clock.now() + tookMs <= endMs);
-      if (need === 'urgent' || (need === 'if there is time' && fits))
-        return { part, open: [...doubts.map(({ row }) => row), ...unpaired].flatMap(({ fault }) => fault ?? []) };
+      if (need === 'urgent' || (need === 'if there is time' && fits)) return { part, purpose: 'confirmation', open, recoveryMs };
     }
     return undefined;
   }
 
-  async #play({ part, open }: Look): Promise<void> {
+  /** Whether a fault loses data often depends on its instant, so BASE gets further faults before the change is blamed. */
+  #retryBase(): Look | undefined {
+    const latest = this.#played.at(-1);
+    if (latest === undefined || !latest.part.isAbout({ kind: 'fault' })) return undefined;
+    const { part, recoveryMs } = latest;
+    const looks = this.#played.filter((each) => each.part === part).length;
+    return looks < MAX_LOOKS ? { part, purpose: 'confirmation', open: [], recoveryMs } : undefined;
+  }
+
+  async #play({ part, ...order }: Look): Promise<void> {
     const { clock, random, signal } = this.#surroundings;
     const startMs = clock.now();
     const earlier = this.#played.filter((each) => each.part === part).length;
-    const { scenario, singleOperations } = part.plan(open, earlier === 0);
+    const { scenario, singleOperations } = part.plan(order);
     const surroundings = { ...this.#surroundings, random: random.fork(`look ${this.#played.length}`) };
     const options = { singleOperations, isForCosts: true, traces: undefined, checkTimeLimitMs: CHECK_TIME_LIMIT_MS };
     const runSide = async (side: Side): Promise<SideRun> => {
@@ -153,17 +175,24 @@ class CostGate {
       if (!signal.aborted && !runs.some((each) => each.side === side)) runs.push(await runSide(side));
     }
     signal.throwIfAborted();
-    this.#played.push({ part, runs, tookMs: clock.now() - startMs });
+    this.#played.push({ part, runs, recoveryMs: scenario.recoveryMs, tookMs: clock.now() - startMs });
   }
 }
 
-function pairRuns(runs: readonly SideRun[]): PairedCosts {
-  const accountsOf = (side: Side): CostAccount[] =>
+/** Returns the accounts of a look, without the figures that a look with a longer recovery has replaced. */
+function listAccounts(look: PlayedLook, all: readonly PlayedLook[]): Record<Side, CostAccount[]> {
+  const longer = all.filter(({ part, recoveryMs }) => part === look.part && recoveryMs > look.recoveryMs);
+  const accountsOf = (side: Side, { runs }: PlayedLook): CostAccount[] =>
     runs.flatMap((run) => (run.side === side ? (run.result?.costs?.accounts ?? []) : []));
-  return pairCosts(accountsOf('base'), accountsOf('head'));
+  const listSide = (side: Side): CostAccount[] => {
+    const replacing = longer.flatMap((each) => accountsOf(side, each));
+    return accountsOf(side, look).map((account) => withoutReplaced(account, replacing));
+  };
+  return { base: listSide('base'), head: listSide('head') };
 }
 
 interface PartState {
+  /** The looks with the latest length of the recovery. */
   readonly looks: number;
   /** The figures that have risen without being certain. */
   readonly doubts: readonly JudgedCost[];
@@ -176,7 +205,8 @@ interface PartState {
 
 function findNeed({ looks, doubts, isUnpaired, isLost, hasFailed }: PartState): 'urgent' | 'if there is time' | 'none' {
   const isLikely = doubts.some(({ trend }) => trend === 'likely');
-  if (looks >= MAX_LOOKS) return 'none';
+  const isRareOpen = doubts.some(({ trend, rare }) => trend === 'likely' && rare !== undefined);
+  if (looks >= (isRareOpen ? MAX_RARE_LOOKS : MAX_LOOKS)) return 'none';
   // A further look can only add a cause to the verdict.
   if (hasFailed) return isLikely && looks === 1 ? 'if there is time' : 'none';
   if (isLikely || doubts.some(isFarAbove)) return 'urgent';
@@ -184,9 +214,9 @@ function findNeed({ looks, doubts, isUnpaired, isLost, hasFailed }: PartState): 
   return doubts.length > 0 || isUnpaired ? 'if there is time' : 'none';
 }
 
-/** Whether the median exceeds the limit twice over. Scattered samples must not let such a rise pass for want of time. */
-function isFarAbove({ row, limit }: JudgedCost): boolean {
-  return row.head.value > costLimit(row, limit);
+/** Whether the value exceeds the limit twice over. Scattered samples must not let such a rise pass for want of time. */
+function isFarAbove({ row, limit, rare }: JudgedCost): boolean {
+  return rare?.isFarAbove ?? row.head.value > costLimit(row, limit);
 }
 
 /** Returns the counters that a threshold limits, and those that the kind of system knows to be costs. */

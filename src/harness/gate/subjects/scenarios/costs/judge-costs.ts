@@ -5,10 +5,11 @@ import type { CostRow } from '../../../../compare/figures/cost-rows.ts';
 import { findAllowance, findCertainty, findFactor } from '../../../../compare/figures/cost-rule.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
-import { formatCost } from '../../../../result/parts/costs.ts';
+import { formatCost, isLowerBound } from '../../../../result/parts/costs.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import { parsePattern } from '../../../lists/list-pattern.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import { SIDES } from '../../benchmarks/paired-round.ts';
 import { COUNT } from '../counts/judge-route.ts';
 
 export interface CostRules {
@@ -33,20 +34,46 @@ export interface JudgedCost {
   readonly decides: boolean;
   /** The smallest difference that counts. */
   readonly allowance: number;
+  /** Whether the figure is a time that the end of a recovery has cut off before it could be judged. */
+  readonly isCutOff: boolean;
+  /** Present if the worst faults or the means show the rise. The row then has those values in place of the medians. */
+  readonly rare?: { readonly remark: string | undefined; readonly isFarAbove: boolean };
 }
 
 const BY_SERIOUSNESS: readonly CostTrend[] = ['certain', 'likely', 'possible', 'fell', 'same'];
 const MAX_CAUSES = 3;
 const UNITS = { count: 'per operation', bytes: 'bytes', ms: 'ms' } as const;
 
-/** Returns one judgement for each figure. If requests went to members of several roles, the worst of those counts. */
+/** Judges the median of each row. */
 export function judgeCosts(rows: readonly CostRow[], rules: CostRules): JudgedCost[] {
-  const byId = Map.groupBy(
-    rows.map((row) => judgeCost(row, rules)),
-    ({ id }) => id,
+  const judged = rows.map((row) => judgeCost(row, rules));
+  // Operations that wait longer come in larger batches, and a member that stays away gets no traffic. Neither is a gain.
+  const waits = judged.filter(
+    (each) => each.row.unit === 'ms' && each.row.figure !== 'cpuMs' && (hasRisen(each) || each.isCutOff),
   );
-  const rank = ({ trend }: JudgedCost): number => BY_SERIOUSNESS.indexOf(trend);
+  const isByWaiting = ({ row }: JudgedCost): boolean =>
+    waits.some((each) => each.row.account === row.account || (each.row.kind === 'load' && row.kind === 'fault'));
+  return judged.map((each) => (each.trend === 'fell' && isByWaiting(each) ? { ...each, trend: 'same' } : each));
+}
+
+/** Keeps one judgement for each figure. If requests went to members of several roles, the worst of those counts. */
+export function keepWorst(judged: readonly JudgedCost[]): JudgedCost[] {
+  const rank = ({ trend, isCutOff }: JudgedCost): number =>
+    Math.min(BY_SERIOUSNESS.indexOf(trend), isCutOff ? BY_SERIOUSNESS.indexOf('possible') : Infinity);
+  const byId = Map.groupBy(judged, ({ id }) => id);
   return [...byId.values()].flatMap((all) => all.toSorted((a, b) => rank(a) - rank(b)).slice(0, 1));
+}
+
+/** Whether the first trend is a rise, and surer than the second. */
+export function isMoreSerious(trend: CostTrend, other: CostTrend): boolean {
+  return hasRisen({ trend }) && BY_SERIOUSNESS.indexOf(trend) < BY_SERIOUSNESS.indexOf(other);
+}
+
+/** Returns the rows of single looks that have the same figure as `row`. */
+export function findOwnRows(row: CostRow, looks: readonly (readonly CostRow[])[]): CostRow[] {
+  return looks
+    .flat()
+    .filter(({ account, name, through }) => account === row.account && name === row.name && through === row.through);
 }
 
 /** Applies thresholds.json and --min-change to a figure's usual limit. Returns the highest value of HEAD that passes. */
@@ -75,18 +102,23 @@ function judgeCost(row: CostRow, rules: CostRules): JudgedCost {
   const allowance = findAllowance(row);
   const limitOf = findCostLimit(row, { factor: findFactor(row), allowance }, rules);
   const decides = figure !== 'counter' || limitOf.isOwn || (row.kind !== 'fault' && namedCounters.has(name));
-  const judged = { row, id, limit: limitOf(base.value), allowance, decides };
-  if (head.value > limitOf(base.value)) {
+  const limit = limitOf(base.value);
+  const mayExceed = head.cutOff?.some((each) => each <= limit) === true && Number.isFinite(limit);
+  const judged = { row, id, limit, allowance, decides, isCutOff: row.unit === 'ms' && mayExceed };
+  if (head.value > limit) {
+    if (isLowerBound(base)) return { ...judged, isCutOff: row.unit === 'ms', trend: 'same', p: 1 };
     const { certainty, p } = findCertainty(figure, base.samples, head.samples, limitOf);
     // A heap grows in steps, so the medians of equal code often differ by any factor.
     return { ...judged, trend: figure === 'memoryBytes' && certainty === 'possible' ? 'same' : certainty, p };
   }
   const hasFallen =
-    base.value > limitOf(head.value) && findCertainty(figure, head.samples, base.samples, limitOf).certainty !== 'possible';
+    head.cutOff === undefined &&
+    base.value > limitOf(head.value) &&
+    findCertainty(figure, head.samples, base.samples, limitOf).certainty !== 'possible';
   return { ...judged, trend: hasFallen ? 'fell' : 'same', p: 1 };
 }
 
-export function hasRisen({ trend }: JudgedCost): boolean {
+export function hasRisen({ trend }: Pick<JudgedCost, 'trend'>): boolean {
   return trend !== 'same' && trend !== 'fell';
 }
 
@@ -101,6 +133,7 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
   return shown.map((each): GateSubject => {
     const { row, id, trend, limit, p } = each;
     const { base, head } = row;
+    const atLeast = SIDES.filter((side) => (each.rare ? row[side].cutOff?.includes(row[side].value) : isLowerBound(row[side])));
     const causes = trend === 'certain' || trend === 'likely' ? findCauses(each, judged) : [];
     // A rise from nothing has no ratio, but accepted.json needs one.
     const floor = Math.min(each.allowance, Math.max(base.value, head.value));
@@ -112,7 +145,7 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
       question: { topic: 'cost', name: makeId(scenario, `${row.account}:`, row.name) },
       measure: 'cost',
       unit: UNITS[row.unit],
-      ...describeTrend(trend, isLastWord),
+      ...describeTrend(each, isLastWord),
       base: base.value,
       head: head.value,
       first: { ...COUNT.first, ratio, pSlower: p },
@@ -122,6 +155,7 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
         ...(row.through && { through: row.through }),
         limit,
         samples: { base: base.samples, head: head.samples },
+        ...(atLeast.length > 0 && { atLeast }),
       },
       ...(causes.length > 0 && { causes }),
     };
@@ -145,15 +179,27 @@ export function describeRisenCounters(judged: readonly JudgedCost[]): string[] {
   ];
 }
 
-function describeTrend(trend: CostTrend, isLastWord: boolean): Pick<GateSubject, 'verdict'> & Partial<GateSubject> {
-  if (trend === 'certain') return { verdict: 'slower' };
+function describeTrend(
+  { trend, rare, isCutOff, row }: JudgedCost,
+  isLastWord: boolean,
+): Pick<GateSubject, 'verdict'> & Partial<GateSubject> {
+  if (trend === 'certain') return { verdict: 'slower', ...(rare?.remark && { reason: rare.remark }) };
+  if (isCutOff && trend !== 'likely') {
+    if (row.base.cutOff)
+      return { verdict: 'undecided', notRequired: true, reason: 'BASE did not recover while the gate watched' };
+    return {
+      verdict: 'undecided',
+      reason: 'HEAD did not recover while the gate watched',
+      remedy: 'Try the scenario on HEAD with `run`.',
+    };
+  }
   if (trend === 'fell') return { verdict: 'faster' };
   if (trend === 'same') return { verdict: 'same' };
   if (trend === 'likely' && isLastWord)
     return {
       verdict: 'undecided',
       suspected: true,
-      reason: 'too few samples could confirm it',
+      reason: `${rare?.remark ? `${rare.remark}; ` : ''}too few samples could confirm it`,
       remedy: 'Run the gate again, or let it go on to the times.',
     };
   return { verdict: 'undecided', notRequired: true, reason: 'its samples differ too much among themselves to show a change' };

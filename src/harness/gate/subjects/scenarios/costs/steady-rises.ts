@@ -6,7 +6,7 @@
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
 import type { CostRow } from '../../../../compare/figures/cost-rows.ts';
-import { type CostRules, findCostLimit, type JudgedCost } from './judge-costs.ts';
+import { type CostRules, findCostLimit, findOwnRows, type JudgedCost } from './judge-costs.ts';
 
 /** Samples of equal code differ by about half of these factors. Resident memory moves in pages, of which 256 B are a few in a batch. */
 const LIMITS: Partial<Record<CostRow['figure'], { readonly factor: number; readonly allowance: number }>> = {
@@ -24,9 +24,7 @@ export function withSteadyRise(judged: JudgedCost, looks: readonly (readonly Cos
   const usual = LIMITS[row.figure];
   if (usual === undefined || row.kind !== 'operation' || trend === 'certain' || trend === 'fell') return judged;
   const limitOf = findCostLimit(row, usual, rules);
-  const own = looks
-    .flat()
-    .filter(({ account, name, through }) => account === row.account && name === row.name && through === row.through);
+  const own = findOwnRows(row, looks);
   const hasRisen = ({ base, head }: CostRow): boolean =>
     head.value > limitOf(base.value) && quantileOf(head.samples, 0) > quantileOf(base.samples, 0.5);
   if (own.length === 0 || !own.every(hasRisen)) return judged;

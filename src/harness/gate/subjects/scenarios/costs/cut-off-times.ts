@@ -1,0 +1,43 @@
+// A look watches each recovery only briefly. A time that its end has cut off is a lower bound, which can prove a rise but never a pass.
+// So the next look watches longer, until the time is known, or exceeds its limit.
+
+import { largestOf } from '../../../../../runtime/intervals.ts';
+import { type CostAccount, FAULT_FIGURES } from '../../../../result/parts/costs.ts';
+import type { JudgedCost } from './judge-costs.ts';
+
+/** While BASE is cut off too, there is no limit to aim at. Steps of this factor reach the longest recovery within two looks. */
+const SEARCH_FACTOR = 4;
+/** BASE may never recover, as when its client stays with a former leader. Each gate of such a system waits this long once. */
+const MAX_SEARCH_MS = 40_000;
+/** A catch-up counts as over only after half a second of usual traffic. */
+const MARGIN_MS = 1_000;
+/** Bounds the time of a gate whose limit thresholds.json has raised far. */
+const MAX_RECOVERY_MS = 120_000;
+
+export interface LongerRecovery {
+  readonly recoveryMs: number;
+  /** Whether BASE's time is still unknown. One fault of each kind then shows whether the recovery is long enough. */
+  readonly isSearch: boolean;
+}
+
+/** Returns the recovery with which the next look can decide these figures. Undefined if none is left to try. */
+export function planLongerRecovery(cutOff: readonly JudgedCost[], latestMs: number): LongerRecovery | undefined {
+  const { search = [], aimed = [] } = Object.groupBy(cutOff, ({ row }) => (row.base.cutOff ? 'search' : 'aimed'));
+  const searchedMs = search.length === 0 ? 0 : Math.min(MAX_SEARCH_MS, Math.max(MARGIN_MS, SEARCH_FACTOR * latestMs));
+  const aimedMs = largestOf(aimed.map(({ limit }) => Math.min(MAX_RECOVERY_MS, Math.max(2 * latestMs, limit + MARGIN_MS))));
+  const recoveryMs = Math.ceil(Math.max(searchedMs, aimedMs));
+  return recoveryMs > latestMs ? { recoveryMs, isSearch: aimedMs <= latestMs } : undefined;
+}
+
+/**
+ * Removes the figures that were cut off, if a longer recovery has measured them again. All samples of such a figure go, because the
+ * complete ones are the shortest.
+ * @param longer the accounts of the same side from looks with a longer recovery
+ */
+export function withoutReplaced(account: CostAccount, longer: readonly CostAccount[]): CostAccount {
+  const figures = { ...account.figures };
+  const again = longer.filter(({ name }) => name === account.name);
+  for (const figure of FAULT_FIGURES)
+    if (figures[figure]?.cutOff && again.some((each) => each.figures[figure] !== undefined)) delete figures[figure];
+  return { ...account, figures };
+}
