@@ -17,6 +17,7 @@ import type { HandedSystem, StartedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
+import type { TurnRecovery } from '../faults/scheduling/in-turn.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
 import { RouteTable } from '../result/routes/route-table.ts';
@@ -81,6 +82,8 @@ export interface RunScenarioOptions {
    * fault waits until the system has recovered from the one before. The last recovery ends the load. Default false.
    */
   readonly isForCosts?: boolean | undefined;
+  /** In a run for costs, lets a recovery end before the scenario's `recovery` once the system has recovered. Default: it does not. */
+  readonly earlyRecovery?: Pick<TurnRecovery, 'minMs' | 'keepsRepeats'> | undefined;
   /** Default: a cluster gets no single operations after its load. */
   readonly singleOperations?: SingleOperationPlan | undefined;
   /** Runs that share a table give their routes the same names. Default: a new one. */

@@ -10,7 +10,7 @@ const crash = (target, atMs) => ({ by: 'scenario', fault: { kind: 'crash', targe
 const THRICE = [1_000, 4_000, 7_000].map((atMs) => crash('leader', atMs));
 
 /** Returns the starts of the faults, and the time at which the last recovery has ended. */
-async function play(faults, { restartMs = 0, ledFromMs = 0 } = {}) {
+async function play(faults, { restartMs = 0, ledFromMs = 0, restMs = 0, keepsRepeats = false } = {}) {
   const clock = new VirtualClock();
   const processes = { crash: async () => 'SIGKILL', restart: () => sleep(clock, restartMs), ended: () => new Promise(() => {}) };
   const system = { members: [], roles: rolesOf(() => (clock.now() >= ledFromMs ? 'n1' : undefined)), processes };
@@ -19,7 +19,8 @@ async function play(faults, { restartMs = 0, ledFromMs = 0 } = {}) {
   const ignore = () => {};
   const listeners = { onStart: ignore, onCarriedOut: ignore, onEnd: ignore, impossible: ignore };
   const options = { faults, surroundings, clock, originMs: 0, signal: new AbortController().signal, ...listeners };
-  const playing = runFaultsInTurn(options, RECOVERY_MS, 30_000).then((outcome) => [
+  const recovery = { minMs: RECOVERY_MS, keepsRepeats, awaitRest: () => sleep(clock, restMs) };
+  const playing = runFaultsInTurn(options, recovery, 30_000).then((outcome) => [
     ...outcome.faults.map(({ startMs }) => startMs),
     clock.now(),
   ]);
@@ -42,4 +43,9 @@ test('each fault is played once, however slow the restarts are', async () => {
 
 test('a fault on the leader waits for one', async () => {
   expect(await play(THRICE, { ledFromMs: 1_500 })).toEqual([1_500, 4_500, 7_500, 10_500]);
+});
+
+test('a slow recovery delays the next fault, and costs repetitions unless they are to be kept', async () => {
+  expect(await play(THRICE, { restMs: 6_000 })).toEqual([1_000, 10_000]);
+  expect(await play(THRICE, { restMs: 6_000, keepsRepeats: true })).toEqual([1_000, 10_000, 19_000, 28_000]);
 });

@@ -27,13 +27,22 @@ export function groupOverlapping(faults: readonly ValidFault[]): ValidFault[][] 
 /** Repetitions may end this share later than planned, so that an ordinary restart costs none. */
 const MAX_DELAY_SHARE = 0.15;
 
+export interface TurnRecovery {
+  /** The time between two turns, as the faults were planned. */
+  readonly minMs: number;
+  /** Whether repetitions are played although slow recoveries have used up the planned time. Default false. */
+  readonly keepsRepeats?: boolean;
+  /** Called after `minMs`. Resolves when the system has recovered from a turn's faults, or has had enough time. */
+  readonly awaitRest?: (faults: FaultsOutcome['faults']) => Promise<void>;
+}
+
 /**
  * Like `runFaults`, but resolves only after the last recovery. If delays have used up the planned time, repetitions are left out.
  * @param loadEndMs no fault begins whose recovery would end later
  */
 export async function runFaultsInTurn(
   options: FaultScheduleOptions,
-  recoveryMs: number,
+  { minMs: recoveryMs, keepsRepeats = false, awaitRest }: TurnRecovery,
   loadEndMs: number,
 ): Promise<FaultsOutcome> {
   const { clock, originMs, signal, surroundings } = options;
@@ -49,7 +58,7 @@ export async function runFaultsInTurn(
     const startMs = Math.min(...group.map(({ atMs }) => atMs)) - skippedMs;
     const endMs = Math.max(...group.map(endOf)) - skippedMs;
     const name = JSON.stringify(group.map((fault) => ({ ...fault, atMs: undefined })));
-    const limitMs = played.has(name) ? plannedEndMs : loadEndMs - recoveryMs;
+    const limitMs = played.has(name) && !keepsRepeats ? plannedEndMs : loadEndMs - recoveryMs;
     played.add(name);
     const isLed = (): boolean => signal.aborted || !group.some((fault) => lacksLeader(fault, { ...own, signal }));
     await poll(clock, { intervalMs: POLL_MS, timeoutMs: Math.max(0, limitMs - (endMs - startMs) - elapsedMs()) }, isLed);
@@ -61,8 +70,10 @@ export async function runFaultsInTurn(
     }
     const shift = (fault: ValidFault): ValidFault => ({ ...fault, atMs: fault.atMs - skippedMs + delayMs });
     const faults = group.map((fault) => ({ fault: shift(fault), by: 'scenario' as const }));
-    outcomes.push(await runFaults({ ...options, faults, surroundings: own }));
+    const outcome = await runFaults({ ...options, faults, surroundings: own });
+    outcomes.push(outcome);
     await sleep(clock, recoveryMs, signal).catch(() => {});
+    await awaitRest?.(outcome.faults);
   }
   return { faults: outcomes.flatMap(({ faults }) => faults), skipped: outcomes.flatMap(({ skipped }) => skipped) };
 }

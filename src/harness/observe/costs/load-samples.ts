@@ -9,7 +9,7 @@ import type { FaultFigure } from '../../result/parts/costs.ts';
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { CostSample } from './accounts.ts';
-import { measureCatchUp } from './catch-up.ts';
+import { type CatchUp, measureCatchUp } from './catch-up.ts';
 import { findEntry } from './cluster.ts';
 import { findLeaderAt, nameFault } from './fault-names.ts';
 import type { OperationTimes } from './operation-times.ts';
@@ -26,6 +26,8 @@ export interface LoadRecords {
   readonly planned: readonly PlannedFault[];
   readonly idle: Work | undefined;
   readonly times: Pick<OperationTimes, 'meanDuring'>;
+  /** The instants at which a run for costs has ended a recovery, and turned to the next fault. */
+  readonly recoveredMs: readonly number[];
 }
 
 export const UNDER_LOAD = 'under load';
@@ -69,21 +71,19 @@ export function sampleFaults(records: LoadRecords): CostSample[] {
 }
 
 function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
-  const { result, recorded, recorder, traffic, replicas, planned, idle } = records;
+  const { result, recorded, recorder, replicas, planned, idle } = records;
   const { kind, target, nodes, startMs, endMs } = fault;
   const ids = replicas.map(({ id }) => id);
   const withRoles = replicas.filter(({ hasRoles }) => hasRoles).map(({ id }) => id);
   // The next fault ends the recovery, so that its effects do not count twice.
-  const laterStarts = result.faults.map((each) => each.startMs).filter((ms) => ms >= endMs && ms > startMs);
+  const laterStarts = [...result.faults.map((each) => each.startMs), ...records.recoveredMs].filter(
+    (ms) => ms >= endMs && ms > startMs,
+  );
   const windowEndMs = Math.min(fault.windowEndMs ?? endMs, ...laterStarts);
   const window = { fromMs: startMs, toMs: windowEndMs };
   const elected = result.roles.filter(({ role, atMs }) => role === 'leader' && atMs >= startMs && atMs <= windowEndMs);
-  const countWritten = (member: string, period: Interval): number | undefined =>
-    recorded.during(period).members.get(member)?.diskBytes;
   const outage = measureOutage(recorder, window);
-  const catchUp = coversPeriod(traffic, window)
-    ? measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs, countWritten }, ids)
-    : undefined;
+  const catchUp = findCatchUp(fault, windowEndMs, records);
   return {
     kind: 'fault',
     name: nameFault(fault, planned, withRoles, findLeaderAt(result.roles, ids, startMs)),
@@ -100,6 +100,30 @@ function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
     },
     cutOff: catchUp?.isCutOff ? [...outage.cutOff, 'catchUpBytes', 'catchUpMs'] : outage.cutOff,
   };
+}
+
+type FaultTimes = Pick<FaultWindow, 'nodes' | 'startMs' | 'endMs'>;
+type RecoveryRecords = Pick<LoadRecords, 'recorded' | 'recorder' | 'traffic' | 'replicas'>;
+
+/** Whether a window that ends at `untilMs` cuts off none of a fault's figures. */
+export function hasRecovered(fault: FaultTimes, untilMs: number, records: RecoveryRecords): boolean {
+  if (measureOutage(records.recorder, { fromMs: fault.startMs, toMs: untilMs }).cutOff.length > 0) return false;
+  return findCatchUp(fault, untilMs, records)?.isCutOff !== true;
+}
+
+function findCatchUp(
+  { nodes, startMs, endMs }: FaultTimes,
+  windowEndMs: number,
+  { recorded, traffic, replicas }: RecoveryRecords,
+): CatchUp | undefined {
+  if (!coversPeriod(traffic, { fromMs: startMs, toMs: windowEndMs })) return undefined;
+  const countWritten = (member: string, period: Interval): number | undefined =>
+    recorded.during(period).members.get(member)?.diskBytes;
+  return measureCatchUp(
+    traffic,
+    { targets: nodes, startMs, endMs, windowEndMs, countWritten },
+    replicas.map(({ id }) => id),
+  );
 }
 
 /** Returns the times without service, and names those that were still growing at the end of the window. */

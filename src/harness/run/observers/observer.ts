@@ -1,6 +1,6 @@
 // An observer watches one run, and contributes a part of its result. The steps of a run know only this interface.
 
-import type { PlannedFault } from '../../faults/scheduling/schedule.ts';
+import type { FaultsOutcome, PlannedFault } from '../../faults/scheduling/schedule.ts';
 import type { DirectionCounters } from '../../links/rule.ts';
 import type { OperationTrace } from '../../load/generators/generators.ts';
 import type { GeneratorTracing } from '../../load/generators/protocol.ts';
@@ -47,6 +47,8 @@ export interface LoadWatch {
   begin?(load: WatchedLoad): void;
   traced?(event: Ended, trace: OperationTrace, phase: Phase): void;
   faultBegan?(): void;
+  /** In a run for costs, resolves when the system has recovered from these faults, or when their recovery has ended. */
+  awaitRecovery?(load: WatchedLoad, faults: FaultsOutcome['faults'], signal: AbortSignal): Promise<void>;
   /** Gets the network's counters whenever the run's metrics have read them. */
   networkRead?(counters: readonly DirectionCounters[]): void;
   /** Returns figures for the live page, and for the result of a run that is killed. */

@@ -170,7 +170,7 @@ class Measurement {
     onMetrics?.((accept) => this.#metrics.expose(accept));
     this.#report();
     ends.defer(every(clock, PROGRESS_EVERY_MS, () => this.#report()));
-    const measured = this.#measured(...(await this.#together(this.#generate(), this.#disturb())));
+    const measured = this.#measured(...(await this.#together(this.#generate(), this.#disturb(watched))));
     await ends.disposeAsync();
     return measured;
   }
@@ -294,7 +294,7 @@ class Measurement {
     return { ...this.#requestTimeline?.result(), ...this.#users.result() };
   }
 
-  #disturb(): Promise<FaultsOutcome> {
+  #disturb(watched: WatchedLoad): Promise<FaultsOutcome> {
     const { system } = this.#scenario;
     const { system: running, watch } = this.#parts;
     const { clock } = this.#options;
@@ -323,8 +323,11 @@ class Measurement {
       onEnd: (atMs, fault) => this.#endFault(atMs, fault),
     };
     if (this.#options.isForCosts !== true || this.#planned.length === 0) return runFaults(schedule);
-    return runFaultsInTurn(schedule, recoveryMs, totalDurationMs).finally(() =>
-      this.#done.abort(new Error('all faults are over')),
+    const awaitRest = async (ended: FaultsOutcome['faults']): Promise<void> => {
+      for (const each of this.#watches) await each.awaitRecovery?.(watched, ended, this.#stop);
+    };
+    return runFaultsInTurn(schedule, { minMs: recoveryMs, ...this.#options.earlyRecovery, awaitRest }, totalDurationMs).finally(
+      () => this.#done.abort(new Error('all faults are over')),
     );
   }
 

@@ -24,7 +24,7 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const needs = namespaceNeeds(scenario);
   if (needs.every(isInside)) return runScenario(scenario, options);
   const { folder, seed, drawStream, signal, systemFolder, systemFile, traces, profiles, program } = options;
-  const { singleOperations, isForCosts, systemId, checkTimeLimitMs } = options;
+  const { singleOperations, isForCosts, earlyRecovery, systemId, checkTimeLimitMs } = options;
   const { loads, warmupMs, totalDurationMs, generators, faults, nemesis, recoveryMs, thresholds, readCalls, hooks, pinsUsers } =
     scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
@@ -55,7 +55,7 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
       program,
       singleOperations,
       isForCosts,
-
+      earlyRecovery,
       systemId,
       checkTimeLimitMs,
     },

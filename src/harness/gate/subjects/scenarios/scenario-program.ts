@@ -40,6 +40,7 @@ export interface SideOrder {
     | 'program'
     | 'singleOperations'
     | 'isForCosts'
+    | 'earlyRecovery'
     | 'systemId'
     | 'checkTimeLimitMs'
   >;

@@ -2,6 +2,8 @@
 
 import { type Cancel, every } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { largestOf } from '../../../../runtime/intervals.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import type { PlannedFault } from '../../../faults/scheduling/schedule.ts';
 import { makeAccounts } from '../../../observe/costs/accounts.ts';
 import {
@@ -12,7 +14,7 @@ import {
 } from '../../../observe/costs/blind-spots.ts';
 import { hasCheckedLoad, listReplicas } from '../../../observe/costs/cluster.ts';
 import { computeRatios } from '../../../observe/costs/counter-ratios.ts';
-import { findCalmPeriod, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
+import { findCalmPeriod, hasRecovered, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
 import { type LogReading, readLogSizes } from '../../../observe/costs/log-sizes.ts';
 import { OperationTimes } from '../../../observe/costs/operation-times.ts';
 import { makeCounterNamer } from '../../../observe/costs/own-counters.ts';
@@ -33,12 +35,17 @@ import { watchTraffic } from './traffic-watch.ts';
 /** The samples of the load are whole seconds. */
 const LOG_INTERVAL_MS = 500;
 
+const RECOVERY_POLL_MS = 500;
+/** Generators have reported the operations that ended this long ago. */
+const REPORT_DELAY_MS = 100;
+
 export class RunCosts implements Observer {
   readonly #scenario: ValidScenario;
   readonly #replicas: readonly Member[];
   readonly #traffic: TrafficReading[] = [];
   readonly #logs: LogReading[] = [];
   readonly #disks: LogReading[] = [];
+  readonly #recoveredMs: number[] = [];
   readonly #times = new OperationTimes();
   readonly #failedScrapes = new Map<string, string>();
   #planned: readonly PlannedFault[] = [];
@@ -66,6 +73,16 @@ export class RunCosts implements Observer {
         if (run.options.isForCosts === true) this.#watchDisks(run, elapsedMs, ended.signal);
         readLogs();
         stopLogs = every(run.options.clock, LOG_INTERVAL_MS, readLogs);
+      },
+      awaitRecovery: async ({ recorder }, faults, signal) => {
+        const nameCounters = makeCounterNamer(this.#scenario);
+        const recorded = new RecordedWork({ traffic: [], resources: [], memberSeries: [], nameCounters, disks: this.#disks });
+        const records = { recorded, recorder, traffic: this.#traffic, replicas: this.#replicas };
+        const timeoutMs = Math.max(0, largestOf(faults.map(({ endMs }) => endMs)) + this.#scenario.recoveryMs - elapsedMs());
+        const isOver = (): boolean =>
+          signal.aborted || faults.every((each) => hasRecovered(each, elapsedMs() - REPORT_DELAY_MS, records));
+        await poll(run.options.clock, { intervalMs: RECOVERY_POLL_MS, timeoutMs }, isOver);
+        this.#recoveredMs.push(elapsedMs() - REPORT_DELAY_MS);
       },
       end: async (...args) => {
         stopLogs?.();
@@ -159,6 +176,7 @@ export class RunCosts implements Observer {
       planned: this.#planned,
       idle,
       times: this.#times,
+      recoveredMs: this.#recoveredMs,
     };
     const accounts = makeAccounts([...samples, ...sampleLoad(records), ...sampleFaults(records)], {
       serviceOf: (member) => members.find(({ id }) => id === member)?.service || member,

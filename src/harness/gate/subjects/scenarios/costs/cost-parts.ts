@@ -3,7 +3,7 @@
 import { listReplicas } from '../../../../observe/costs/cluster.ts';
 import { type AimedFault, aimOf, classifyFault } from '../../../../observe/costs/fault-names.ts';
 import type { CostAccount } from '../../../../result/parts/costs.ts';
-import type { SingleOperationPlan } from '../../../../run/run-options.ts';
+import type { RunScenarioOptions } from '../../../../run/run-options.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { findUnevenLoad } from '../turn-plan.ts';
 import { type FaultGroup, type FaultPlan, planCalmRun, planFaultRun, planFaults } from './cost-plan.ts';
@@ -25,14 +25,18 @@ export interface LookOrder {
   readonly purpose: 'first' | 'search' | 'confirmation';
   /** The faults that need more samples. Empty in the first look. */
   readonly open: readonly AimedFault[];
-  /** Default: the short recovery of the first look. */
+  /** The shortest recovery. Default: that of the first look. */
   readonly recoveryMs?: number | undefined;
+  /** A recovery goes on up to this time while the system has not recovered. Default: it does not. */
+  readonly maxRecoveryMs?: number | undefined;
 }
 
 export interface CostPart {
   readonly step: string;
   readonly isAbout: (account: Pick<CostAccount, 'kind'>) => boolean;
-  readonly plan: (order: LookOrder) => { scenario: ValidScenario; singleOperations?: SingleOperationPlan };
+  readonly plan: (
+    order: LookOrder,
+  ) => { scenario: ValidScenario } & Pick<RunScenarioOptions, 'singleOperations' | 'earlyRecovery'>;
 }
 
 export interface CostParts {
@@ -62,9 +66,13 @@ export function planCostParts(scenario: ValidScenario, seed: number, runsAtOnce:
   const disturbed: CostPart = {
     step: 'repeating the faults',
     isAbout: ({ kind }) => kind === 'fault',
-    plan: ({ purpose, open, recoveryMs = faults.recoveryMs }) => {
+    plan: ({ purpose, open, recoveryMs = faults.recoveryMs, maxRecoveryMs = 0 }) => {
       const plan = { ...faults, recoveryMs, groups: selectGroups(scenario, faults, open) };
-      return { scenario: planFaultRun(scenario, plan, purpose === 'confirmation' ? CONFIRMING_REPEATS : 1) };
+      const keepsRepeats = purpose === 'confirmation';
+      return {
+        scenario: planFaultRun(scenario, plan, keepsRepeats ? CONFIRMING_REPEATS : 1, Math.max(recoveryMs, maxRecoveryMs)),
+        earlyRecovery: { minMs: recoveryMs, keepsRepeats },
+      };
     },
   };
   return { calm, disturbed: planned.length > 0 ? disturbed : undefined, played: planned, skipped: [] };

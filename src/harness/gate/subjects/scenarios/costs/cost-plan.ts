@@ -71,8 +71,14 @@ export function planFaults(scenario: ValidScenario, seed: number, limitMs: numbe
 /**
  * Returns the scenario that repeats the plan's faults. Those that cannot be repeated come last.
  * @param minRepeats applies even if the repetitions then exceed the plan's time
+ * @param maxRecoveryMs a recovery goes on up to this time while the system has not recovered
  */
-export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limitMs }: FaultPlan, minRepeats = 1): ValidScenario {
+export function planFaultRun(
+  scenario: ValidScenario,
+  { groups, recoveryMs, limitMs }: FaultPlan,
+  minRepeats = 1,
+  maxRecoveryMs = recoveryMs,
+): ValidScenario {
   const { repeated = [], single = [] } = Object.groupBy(groups, ({ isRepeatable }) => (isRepeatable ? 'repeated' : 'single'));
   const fitting = Math.floor((limitMs - cycleMs(single, recoveryMs)) / cycleMs(repeated, recoveryMs));
   // One sample is often far off by chance, and the look that would correct it takes longer than a second repeat.
@@ -85,11 +91,11 @@ export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limi
     for (const fault of group.faults) faults.push({ ...fault, atMs: atMs + fault.atMs, optional: true });
     atMs += group.lengthMs + recoveryMs;
   }
-  const played = lasting(withoutJudgement(scenario), MAX_STRETCH * atMs);
+  const played = lasting(withoutJudgement(scenario), MAX_STRETCH * atMs + faults.length * (maxRecoveryMs - recoveryMs));
   // Each member needs a user of its own, or an outage would depend on which members have one.
   const members = listReplicas(scenario).length;
   const pinsUsers = Object.values(played.loads).every((load) => executorOf(load).demand(load).users >= members);
-  return { ...played, faults, recoveryMs, pinsUsers };
+  return { ...played, faults, recoveryMs: maxRecoveryMs, pinsUsers };
 }
 
 /** The checkers stay. Of the thresholds, only those on counters stay, because they select the counters. */

@@ -48,12 +48,12 @@ const crashes = (figures) => ({
 async function gate(play, { scenario = makeStore(), seed = 1, ...options } = {}) {
   const clock = new VirtualClock();
   const runs = [];
-  async function runWhole(side, played) {
+  async function runWhole(side, played, _, { earlyRecovery }) {
     const hasFaults = played.faults.length > 0;
     const earlier = runs.filter((each) => each.side === side && each.hasFaults === hasFaults).length;
     runs.push({ side, hasFaults, played });
     if (side === 'head') clock.advance(hasFaults ? played.faults.at(-1).atMs + 8_000 : 16_000);
-    const given = play(side, played, earlier);
+    const given = play(side, played, earlier, earlyRecovery);
     const own = Array.isArray(given) ? { costs: { accounts: given, notSeen: [] } } : given;
     return { result: { checks: [], faults: [], ...own } };
   }
@@ -340,10 +340,11 @@ test('three faults each come twice in the first look', () => {
 });
 
 describe('a time that the recovery cuts off', () => {
-  const gateCatchUp = (baseMs, headMs) =>
+  const gateCatchUp = (baseMs, headMs, isSeenLive = true) =>
     gate(
-      (side, { faults, recoveryMs }) => {
+      (side, { faults, recoveryMs: maxMs }, _, earlyRecovery) => {
         if (faults.length === 0) return [writes()];
+        const recoveryMs = isSeenLive ? maxMs : earlyRecovery.minMs;
         const neededMs = side === 'base' ? baseMs : headMs;
         const samples = faults.map((_, at) => Math.min(neededMs + at, recoveryMs));
         const catchUpMs = { value: samples[0], samples, ...(neededMs > recoveryMs && { cutOff: samples }) };
@@ -359,9 +360,11 @@ describe('a time that the recovery cuts off', () => {
     [5_000, 60_000],
     [30_000, Infinity],
   ])('fails as a lower bound if %d ms became %d ms', async ([baseMs, headMs]) => {
-    const row = findRow(await gateCatchUp(baseMs, headMs));
-    expect(row).toMatchObject({ verdict: 'slower', base: expect.closeTo(baseMs, -1), cost: { atLeast: ['head'] } });
-    expect(worseText(row)).toContain('became at least');
+    for (const isSeenLive of [true, false]) {
+      const row = findRow(await gateCatchUp(baseMs, headMs, isSeenLive));
+      expect(row).toMatchObject({ verdict: 'slower', base: expect.closeTo(baseMs, -1), cost: { atLeast: ['head'] } });
+      expect(worseText(row)).toContain('became at least');
+    }
   });
 
   test.for([
@@ -370,14 +373,16 @@ describe('a time that the recovery cuts off', () => {
     [8_000, 8_000, 6],
     [30_000, 35_000, 8],
   ])('is measured to its end, and passes, if %d ms became %d ms', async ([baseMs, headMs, systems]) => {
-    const compared = await gateCatchUp(baseMs, headMs);
-    expect(findRow(compared)).toMatchObject({ verdict: 'same', head: expect.closeTo(headMs, -1) });
-    expect(compared.runs).toHaveLength(systems);
+    const gates = [await gateCatchUp(baseMs, headMs), await gateCatchUp(baseMs, headMs, false)];
+    for (const each of gates) expect(findRow(each)).toMatchObject({ verdict: 'same', head: expect.closeTo(headMs, -1) });
+    // Only a recovery that the run cannot see while it lasts needs further systems.
+    expect(gates.map(({ runs }) => runs.length)).toEqual([4, systems]);
   });
 
   test('is not called the same if neither commit ever recovers', async () => {
-    const row = findRow(await gateCatchUp(Infinity, Infinity));
-    expect(row).toMatchObject({ verdict: 'undecided', notRequired: true, cost: { atLeast: ['base', 'head'] } });
+    const compared = await gateCatchUp(Infinity, Infinity);
+    expect(compared.runs).toHaveLength(4);
+    expect(findRow(compared)).toMatchObject({ verdict: 'undecided', notRequired: true, cost: { atLeast: ['base', 'head'] } });
   });
 });
 

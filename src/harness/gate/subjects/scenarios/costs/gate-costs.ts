@@ -14,7 +14,7 @@ import type { ScenarioSide } from '../scenario-sides.ts';
 import type { SideLauncher } from '../side-launcher.ts';
 import { answerCosts, type ComparedCosts, type CostEvidence, findViolation, type SideRun } from './cost-answers.ts';
 import { type CostPart, type LookOrder, planCostParts } from './cost-parts.ts';
-import { planLongerRecovery, withoutReplaced } from './cut-off-times.ts';
+import { findDecidingRecoveryMs, MAX_SEARCH_MS, planLongerRecovery, withoutReplaced } from './cut-off-times.ts';
 import { type CostRules, hasRisen, judgeCosts, type JudgedCost, keepWorst } from './judge-costs.ts';
 import { MAX_RARE_LOOKS, withRareRise } from './rare-rises.ts';
 import { withSteadyRise } from './steady-rises.ts';
@@ -39,6 +39,7 @@ interface Look extends LookOrder {
 interface PlayedLook {
   readonly part: CostPart;
   readonly tookMs: number;
+  /** The shortest recovery of its faults. */
   readonly recoveryMs: number;
   readonly runs: readonly SideRun[];
 }
@@ -109,7 +110,7 @@ class CostGate {
     const evidence = this.#evidence;
     if (findViolation(evidence.runs) !== undefined) return this.#retryBase();
     const unplayed = parts.find((part) => !this.#played.some((each) => each.part === part));
-    if (unplayed !== undefined) return { part: unplayed, purpose: 'first', open: [] };
+    if (unplayed !== undefined) return { part: unplayed, purpose: 'first', open: [], maxRecoveryMs: MAX_SEARCH_MS };
     const { unlike, onlyInBase, onlyInHead } = evidence.paired;
     const risen = evidence.judged.filter((each) => each.decides && hasRisen(each));
     const hasFailed = risen.some(({ trend }) => trend === 'certain');
@@ -133,7 +134,8 @@ class CostGate {
         isLost: onlyInBase.some(part.isAbout),
       });
       const fits = looks.every(({ tookMs }) => this.#surroundings.clock.now() + tookMs <= endMs);
-      if (need === 'urgent' || (need === 'if there is time' && fits)) return { part, purpose: 'confirmation', open, recoveryMs };
+      if (need === 'urgent' || (need === 'if there is time' && fits))
+        return { part, purpose: 'confirmation', open, recoveryMs, maxRecoveryMs: findDecidingRecoveryMs(evidence.judged) };
     }
     return undefined;
   }
@@ -151,9 +153,15 @@ class CostGate {
     const { clock, random, signal } = this.#surroundings;
     const startMs = clock.now();
     const earlier = this.#played.filter((each) => each.part === part).length;
-    const { scenario, singleOperations } = part.plan(order);
+    const { scenario, singleOperations, earlyRecovery } = part.plan(order);
     const surroundings = { ...this.#surroundings, random: random.fork(`look ${this.#played.length}`) };
-    const options = { singleOperations, isForCosts: true, traces: undefined, checkTimeLimitMs: CHECK_TIME_LIMIT_MS };
+    const options = {
+      singleOperations,
+      earlyRecovery,
+      isForCosts: true,
+      traces: undefined,
+      checkTimeLimitMs: CHECK_TIME_LIMIT_MS,
+    };
     const runSide = async (side: Side): Promise<SideRun> => {
       const systemId = `${scenario.name}-${side}-${surroundings.random.seed}`;
       try {
@@ -175,7 +183,7 @@ class CostGate {
       if (!signal.aborted && !runs.some((each) => each.side === side)) runs.push(await runSide(side));
     }
     signal.throwIfAborted();
-    this.#played.push({ part, runs, recoveryMs: scenario.recoveryMs, tookMs: clock.now() - startMs });
+    this.#played.push({ part, runs, recoveryMs: earlyRecovery?.minMs ?? 0, tookMs: clock.now() - startMs });
   }
 }
 
