@@ -1,5 +1,6 @@
 // Pairs the accounts of two sides figure by figure. Each side may bring the accounts of several systems.
 
+import { largestOf } from '../../../runtime/intervals.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 import {
@@ -93,7 +94,9 @@ function pairAccounts(base: readonly CostAccount[], head: readonly CostAccount[]
       head: summarise(what, after, poolCutOff(head, what).map(scale)),
     };
     const service = findService(what, base, head);
-    return [{ ...what, operations, through: first.through, fault: first.fault, ...values, service }];
+    // Idle moments of one system may all meet a periodic task, or all miss it. BASE's own range shows the size of such a task.
+    const idleError = what.kind === 'idle' ? largestOf(before) - Math.min(...before) : findIdleError([...base, ...head], what);
+    return [{ ...what, operations, idleError, through: first.through, fault: first.fault, ...values, service }];
   });
 }
 
@@ -104,6 +107,10 @@ function summarise({ figure }: Pick<ShownCost, 'figure'>, samples: number[], cut
     samples,
     ...(cutOff.length > 0 && { cutOff }),
   };
+}
+
+function findIdleError(accounts: readonly CostAccount[], { figure }: Pick<ShownCost, 'figure'>): number {
+  return figure === 'counter' ? 0 : largestOf(accounts.flatMap(({ figures }) => figures[figure]?.idleError ?? []));
 }
 
 function poolCutOff(accounts: readonly CostAccount[], { figure }: Pick<ShownCost, 'figure'>): number[] {

@@ -49,13 +49,15 @@ export interface CostScale {
   readonly figure: CostFigure | 'counter';
   /** The operations behind a sample. */
   readonly operations?: number | undefined;
+  /** The largest error of the idle cost, which is the figure itself or was subtracted from it. */
+  readonly idleError?: number | undefined;
 }
 
 /** Returns the smallest difference that is no error of the measurement. */
-export function findAllowance({ kind, figure, operations = 1 }: CostScale): number {
+export function findAllowance({ kind, figure, operations = 1, idleError = 0 }: CostScale): number {
   const { allowance, idleAllowance = allowance, error = 0 } = LIMITS[figure];
   if (kind === 'fault' && figure === 'counter') return LIMITS.elections.allowance;
-  return kind === 'idle' ? idleAllowance : Math.max(allowance, error / Math.max(1, operations));
+  return kind === 'idle' ? Math.max(idleAllowance, idleError) : Math.max(allowance, error / Math.max(1, operations), idleError);
 }
 
 /** Returns the highest value of HEAD that passes. @param factor replaces the figure's own */

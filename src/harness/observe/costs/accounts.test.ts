@@ -9,7 +9,7 @@ import { findLeaderAt, nameFault } from './fault-names.ts';
 import { makeCounterNamer } from './own-counters.ts';
 import { RecordedWork } from './recorded-work.ts';
 import { addUpTraffic } from './traffic.ts';
-import { subtractIdle } from './work.ts';
+import { joinPeriods, subtractIdle } from './work.ts';
 
 const OPTIONS = { serviceOf: (member) => member.split('-')[0], blindTo: [] };
 const mapOf = (object) => object && new Map(Object.entries(object));
@@ -160,4 +160,14 @@ test('an account names the samples that were cut off', () => {
   });
   const [{ figures }] = makeAccounts([crash(900, []), crash(2_500, ['catchUpMs'])], OPTIONS);
   expect([figures.catchUpMs.cutOff, figures.elections.cutOff]).toEqual([[2_500], undefined]);
+});
+
+test('a periodic task counts by its mean, and its range is the error of the other accounts', () => {
+  const periods = [0, 6_000, 0].map((bytes) => workOf({ db: { bytes } }));
+  const load = subtractIdle(workOf({ db: { bytes: 3_000 } }), joinPeriods(periods));
+  const [{ figures }] = makeAccounts(
+    [writes(load), ...periods.map((work) => ({ kind: 'idle', name: 'idle second', work }))],
+    OPTIONS,
+  );
+  expect(figures.bytes).toEqual({ value: 100, samples: [100], idleError: 600 });
 });

@@ -28,7 +28,38 @@ export interface AccountOptions {
 
 export function makeAccounts(samples: readonly CostSample[], options: AccountOptions): CostAccount[] {
   const alike = Map.groupBy(samples, ({ kind, name, through }) => JSON.stringify([kind, name, through]));
-  return [...alike.values()].flatMap(([first, ...others]) => (first ? makeAccount(first, [first, ...others], options) : []));
+  const idle = samples.filter(({ kind }) => kind === 'idle');
+  return [...alike.values()].flatMap((own) => {
+    const [first] = own;
+    if (first === undefined) return [];
+    const account = makeAccount(first, own, options);
+    return first.kind === 'idle' ? account : withIdleErrors(account, own, idle);
+  });
+}
+
+/**
+ * A task that comes every two seconds is in some idle periods and not in others. The idle cost that is subtracted is then too high or
+ * too low in all samples of a system alike, which no test of the samples can see.
+ */
+function withIdleErrors(account: CostAccount, own: readonly CostSample[], idle: readonly CostSample[]): CostAccount {
+  const seconds = own.flatMap(({ work, operations }) => (operations ? work.durationMs / 1_000 / operations : []));
+  if (seconds.length === 0) return account;
+  const perSecond = idle.map((sample) =>
+    divide(
+      sumMembers(sample.work, () => true),
+      unitsOf(sample),
+    ),
+  );
+  const figures = { ...account.figures };
+  for (const figure of WORK_FIGURES) {
+    const cost = figures[figure];
+    const rates = perSecond.flatMap((each) => each[figure] ?? []);
+    const range = Math.max(...rates) - Math.min(...rates);
+    // No idle cost is subtracted from memory.
+    if (cost !== undefined && figure !== 'memoryBytes' && range > 0)
+      figures[figure] = { ...cost, idleError: round(range * medianOf(seconds)) };
+  }
+  return { ...account, figures };
 }
 
 function makeAccount({ kind, name, through, fault }: CostSample, samples: readonly CostSample[], options: AccountOptions) {

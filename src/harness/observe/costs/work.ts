@@ -31,6 +31,28 @@ export function addWork(members: readonly MemberWork[]): MemberWork {
   return total;
 }
 
+/** Returns the work of several periods as that of one. Undefined if there are none. */
+export function joinPeriods(periods: readonly Work[]): Work | undefined {
+  const [first] = periods;
+  if (first === undefined) return undefined;
+  const durationMs = sum(periods, (each) => each.durationMs);
+  // A period that lacks a figure counts as if it had been like the others.
+  const extrapolate = (read: (period: Work) => number | undefined): number | undefined => {
+    const seen = periods.filter((each) => read(each) !== undefined);
+    return seen.length === 0
+      ? undefined
+      : (durationMs * sum(seen, (each) => read(each) ?? 0)) / sum(seen, (each) => each.durationMs);
+  };
+  const members = new Map<string, MemberWork>();
+  for (const member of new Set(periods.flatMap((each) => [...each.members.keys()]))) {
+    const totals = WORK_FIGURES.map((figure) => [figure, extrapolate((each) => each.members.get(member)?.[figure])] as const);
+    members.set(member, Object.fromEntries(totals.filter(([, total]) => total !== undefined)));
+  }
+  const names = new Set(periods.flatMap(({ counters }) => [...(counters?.keys() ?? [])]));
+  const counters = new Map([...names].map((name) => [name, extrapolate((each) => each.counters?.get(name)) ?? 0]));
+  return { durationMs, members, counters, requestBytes: new Map() };
+}
+
 /**
  * Subtracts what the members would have done anyway, such as heartbeats. Memory is left as it is, because its change in an idle
  * moment is the garbage collector's.

@@ -40,6 +40,11 @@ export const COST_WORDS: Readonly<Record<CostFigure, { readonly name: string; re
 const costValue = z.strictObject({
   value: z.number().min(0).describe('The median of the samples'),
   samples: z.array(z.number().min(0)).min(1),
+  idleError: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('How far the samples may be off, because the idle cost that was subtracted varies, as with a periodic task'),
   cutOff: z
     .array(z.number().min(0))
     .min(1)

@@ -6,7 +6,7 @@ import type { CostSample } from '../../../observe/costs/accounts.ts';
 import { findEntry } from '../../../observe/costs/cluster.ts';
 import { findTimeAlone } from '../../../observe/costs/time-alone.ts';
 import type { WorkMeter } from '../../../observe/costs/work-meter.ts';
-import { subtractIdle, type Work } from '../../../observe/costs/work.ts';
+import { joinPeriods, subtractIdle, type Work } from '../../../observe/costs/work.ts';
 import type { UnseenCost } from '../../../result/parts/costs.ts';
 import type { Member } from '../../../systems/running-system.ts';
 import type { SingleOperationPlan } from '../../run-options.ts';
@@ -21,7 +21,7 @@ const FIRST_ROUND_FACTOR = 3;
 
 export interface SingleSamples {
   readonly samples: readonly CostSample[];
-  /** The last idle period. */
+  /** All idle periods together. */
   readonly idle: Work | undefined;
   readonly notSeen: readonly UnseenCost[];
 }
@@ -47,10 +47,9 @@ export async function sampleSingleOperations(
   // The first round may take longer, because a kind without any sample cannot be judged.
   const hasTime = (round: number): boolean =>
     !signal.aborted && clock.now() - startMs < plan.limitMs * (round === 0 ? FIRST_ROUND_FACTOR : 1);
-  let idle: Work | undefined;
   await pause(SETTLE_MS);
   for (let round = 0; round < plan.rounds && hasTime(round); round++) {
-    idle = (await meter.measure(() => pause(plan.idleMs))).work;
+    const { work: idle } = await meter.measure(() => pause(plan.idleMs));
     samples.push({ kind: 'idle', name: 'idle second', work: idle, operations: undefined });
     for (const kind of kinds) {
       if (!hasTime(round)) break;
@@ -68,6 +67,7 @@ export async function sampleSingleOperations(
   }
   const missing = kinds.map((kind) => nameOperation(kind, kinds)).filter((name) => !samples.some((each) => each.name === name));
   const notSeen = missing.map((what) => ({ what, reason: failures.get(what) ?? 'the other operations left it no time' }));
+  const idle = joinPeriods(samples.flatMap(({ kind, work }) => (kind === 'idle' ? work : [])));
   return signal.aborted ? { samples: [], idle: undefined, notSeen: [] } : { samples, idle, notSeen };
 }
 

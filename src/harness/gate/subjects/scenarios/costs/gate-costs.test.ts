@@ -441,3 +441,27 @@ test.for([
   const { subjects } = await gate((side) => (side === 'base' ? underLoad(1, 12_000) : underLoad(headMs, 2_000)));
   expect(Object.fromEntries(subjects.map(({ cost, verdict }) => [cost.figure, verdict]))).toEqual(expected);
 });
+
+test.for([
+  [900, []],
+  [2_000, ['store each write: bytes between members slower']],
+])('a rise to %d bytes counts only beyond the error of the idle cost', async ([headBytes, expected]) => {
+  const play = (side) => [
+    {
+      ...writes(),
+      figures: { bytes: { ...sampled({ bytes: around(side === 'head' ? headBytes : 100) }).bytes, idleError: 1_000 } },
+    },
+  ];
+  expect((await gate(play)).verdicts).toEqual(expected);
+});
+
+test.for([
+  ["that BASE's idle moments meet less often passes at once", [3_000, 3_100, 23_000, 3_000], [], 2],
+  ['that BASE lacks fails', [3_000, 3_100, 3_200, 3_000], ['store idle second: bytes between members slower'], 4],
+])('a periodic task %s', async ([, ofBase, expected, systems]) => {
+  const play = (side) => [
+    { kind: 'idle', name: 'idle second', figures: sampled({ bytes: side === 'base' ? ofBase : around(22_000) }) },
+  ];
+  const { verdicts, runs } = await gate(play);
+  expect([verdicts, runs.length]).toEqual([expected, systems]);
+});
