@@ -105,5 +105,6 @@ function describeFailures(result: ScenarioResult): string | undefined {
 /** Every failing reason spoils a round, except a violation and a threshold on times or rates: the gate judges those by comparing the sides. */
 function spoilsRound(reason: Reason, result: ScenarioResult): boolean {
   const isOnTimes = 'threshold' in reason && findSpoiled(result).some((each) => each === result.thresholds[reason.threshold]);
-  return !isWarning(reason) && !isOnTimes && reason.kind !== 'violation';
+  const isViolatedCheck = reason.kind === 'violation' && listViolations(result).length > 0;
+  return !isWarning(reason) && !isOnTimes && !isViolatedCheck;
 }

@@ -17,8 +17,12 @@ const CONFIRMING_REPEATS = 3;
 const SINGLES_MS = 10_000;
 const FAULTS_MS = 22_000;
 const SINGLES = { rounds: 4, idleMs: 700, batchesMs: 800, maxOperations: 2_000, timeoutMs: 5_000, mayPrecedeTeardown: true };
-/** A leak shows only once it outgrows the free room of a heap, so the looks that follow a doubt have longer batches. */
-const LONG_SINGLES = { ...SINGLES, rounds: 3, batchesMs: 2_400 };
+/**
+ * A leak shows only once it outgrows the free room of a heap, so the looks that follow a doubt have longer batches. Their idle periods
+ * are longer too, because short ones may all meet a periodic task in one system, and all miss it in the other.
+ */
+const LONG_SINGLES = { ...SINGLES, rounds: 3, idleMs: 2_000, batchesMs: 2_400 };
+const LONG_SINGLES_MS = 14_000;
 
 export interface LookOrder {
   /** `search`: one sample of each fault shows whether the recovery is long enough. `confirmation`: a figure has risen. */
@@ -55,7 +59,8 @@ export function planCostParts(scenario: ValidScenario, seed: number, runsAtOnce:
     isAbout: ({ kind }) => kind !== 'fault',
     plan: ({ purpose }) => ({
       scenario: planCalmRun(scenario, purpose === 'first' ? LOAD_MS : LONG_LOAD_MS),
-      singleOperations: { ...(purpose === 'first' ? SINGLES : LONG_SINGLES), limitMs: share * SINGLES_MS },
+      singleOperations:
+        purpose === 'first' ? { ...SINGLES, limitMs: share * SINGLES_MS } : { ...LONG_SINGLES, limitMs: share * LONG_SINGLES_MS },
     }),
   };
   const faults = planFaults(scenario, seed, share * FAULTS_MS);

@@ -3,7 +3,7 @@
 
 import { largestOf } from '../../../../../runtime/intervals.ts';
 import { costLimit } from '../../../../compare/figures/cost-rule.ts';
-import { type CostAccount, FAULT_FIGURES } from '../../../../result/parts/costs.ts';
+import { type CostAccount, FAULT_FIGURES, isLowerBound } from '../../../../result/parts/costs.ts';
 import type { JudgedCost } from './judge-costs.ts';
 
 /** While BASE is cut off too, there is no limit to aim at. Steps of this factor reach the longest recovery within two looks. */
@@ -36,8 +36,11 @@ function isSearchedOut({ row }: JudgedCost): boolean {
 
 /** Returns the time after which a system that has not recovered is beyond every limit, so that waiting for it would add nothing. */
 export function findDecidingRecoveryMs(judged: readonly JudgedCost[]): number {
-  const times = judged.filter(({ row }) => row.kind === 'fault' && row.unit === 'ms' && row.base.cutOff === undefined);
-  const limits = times.map(({ row, limit }) => Math.max(limit, costLimit(row, largestOf(row.base.samples))));
+  const times = judged.filter(({ row }) => row.kind === 'fault' && row.unit === 'ms' && !isLowerBound(row.base));
+  const limits = times.map(({ row, limit }) => {
+    const complete = row.base.samples.filter((each) => row.base.cutOff?.includes(each) !== true);
+    return Math.max(limit, costLimit(row, largestOf(complete)));
+  });
   return Math.ceil(Math.min(MAX_RECOVERY_MS, largestOf(limits.filter(Number.isFinite)) + MARGIN_MS));
 }
 

@@ -211,6 +211,15 @@ describe('a violation in BASE', () => {
     expect(subjects.filter(({ violated }) => violated).map(({ verdict }) => `store ${verdict}`)).toEqual(expected);
   });
 
+  test('is looked for with recoveries that are long enough', async () => {
+    const play = (side, { faults }) => {
+      const costs = { accounts: [crashes({ catchUpMs: [9_000] })], notSeen: [] };
+      return faults.length === 0 ? [writes()] : { ...(side === 'head' && violating(['lost'])), costs };
+    };
+    const { runs } = await gate(play, { scenario: makeStore({ faults: [CRASH] }) });
+    expect(runs.at(-1).played.recoveryMs).toBe(19_000);
+  });
+
   test('does not excuse another kind of violation in HEAD', async () => {
     const { subjects } = await gate((side) => violating(side === 'base' ? ['lost'] : ['lost', 'unexpected']));
     expect(subjects[0]).toMatchObject({ violated: true, reason: expect.stringContaining('HEAD gave wrong responses') });

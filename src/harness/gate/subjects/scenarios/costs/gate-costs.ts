@@ -108,7 +108,7 @@ class CostGate {
 
   #chooseLook(parts: readonly CostPart[], endMs: number): Look | undefined {
     const evidence = this.#evidence;
-    if (findViolation(evidence.runs) !== undefined) return this.#retryBase();
+    if (findViolation(evidence.runs) !== undefined) return this.#retryBase(evidence);
     const unplayed = parts.find((part) => !this.#played.some((each) => each.part === part));
     if (unplayed !== undefined) return { part: unplayed, purpose: 'first', open: [], maxRecoveryMs: MAX_SEARCH_MS };
     const { unlike, onlyInBase, onlyInHead } = evidence.paired;
@@ -141,12 +141,14 @@ class CostGate {
   }
 
   /** Whether a fault loses data often depends on its instant, so BASE gets further faults before the change is blamed. */
-  #retryBase(): Look | undefined {
+  #retryBase({ judged }: CostEvidence): Look | undefined {
     const latest = this.#played.at(-1);
     if (latest === undefined || !latest.part.isAbout({ kind: 'fault' })) return undefined;
     const { part, recoveryMs } = latest;
     const looks = this.#played.filter((each) => each.part === part).length;
-    return looks < MAX_LOOKS ? { part, purpose: 'confirmation', open: [], recoveryMs } : undefined;
+    return looks < MAX_LOOKS
+      ? { part, purpose: 'confirmation', open: [], recoveryMs, maxRecoveryMs: findDecidingRecoveryMs(judged) }
+      : undefined;
   }
 
   async #play({ part, ...order }: Look): Promise<void> {
