@@ -474,3 +474,13 @@ test.for([
   const { verdicts, runs } = await gate(play);
   expect([verdicts, runs.length]).toEqual([expected, systems]);
 });
+
+test('a long fault whose requests took different ways is repeated, whatever time that takes', async () => {
+  const play = (side, { faults }, earlier) => {
+    if (faults.length === 0) return [writes()];
+    const unavailableMs = faults.map(() => (side === 'head' ? 9_000 : 2_000));
+    return [{ ...crashes({ unavailableMs }), through: side === 'head' && earlier === 0 ? 'any' : 'leader' }];
+  };
+  const { verdicts } = await gate(play, { scenario: makeStore({ faults: [{ ...CRASH, duration: '1m' }] }) });
+  expect(verdicts).toEqual(['store crash of leader: time without service slower']);
+});

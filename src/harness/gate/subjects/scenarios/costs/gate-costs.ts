@@ -132,6 +132,7 @@ class CostGate {
         hasFailed,
         isUnpaired: unpaired.length > 0,
         isLost: onlyInBase.some(part.isAbout),
+        hasUnlikeFault: unlike.some((each) => part.isAbout(each) && each.kind === 'fault'),
       });
       const fits = looks.every(({ tookMs }) => this.#surroundings.clock.now() + tookMs <= endMs);
       if (need === 'urgent' || (need === 'if there is time' && fits))
@@ -209,17 +210,26 @@ interface PartState {
   /** Whether an account could not be compared, and whether only BASE has one. */
   readonly isUnpaired: boolean;
   readonly isLost: boolean;
+  /** Whether the commits' requests took different ways at a fault. The few samples of a long fault often do by chance. */
+  readonly hasUnlikeFault: boolean;
   /** Whether any figure of the gate is certain. */
   readonly hasFailed: boolean;
 }
 
-function findNeed({ looks, doubts, isUnpaired, isLost, hasFailed }: PartState): 'urgent' | 'if there is time' | 'none' {
+function findNeed({
+  looks,
+  doubts,
+  isUnpaired,
+  isLost,
+  hasUnlikeFault,
+  hasFailed,
+}: PartState): 'urgent' | 'if there is time' | 'none' {
   const isLikely = doubts.some(({ trend }) => trend === 'likely');
   const isRareOpen = doubts.some(({ trend, rare }) => trend === 'likely' && rare !== undefined);
   if (looks >= (isRareOpen ? MAX_RARE_LOOKS : MAX_LOOKS)) return 'none';
   // A further look can only add a cause to the verdict.
   if (hasFailed) return isLikely && looks === 1 ? 'if there is time' : 'none';
-  if (isLikely || doubts.some(isFarAbove)) return 'urgent';
+  if (isLikely || hasUnlikeFault || doubts.some(isFarAbove)) return 'urgent';
   if (looks === 1 && (doubts.length > 0 || isLost)) return 'urgent';
   return doubts.length > 0 || isUnpaired ? 'if there is time' : 'none';
 }
