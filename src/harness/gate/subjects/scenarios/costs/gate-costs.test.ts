@@ -484,3 +484,12 @@ test('a long fault whose requests took different ways is repeated, whatever time
   const { verdicts } = await gate(play, { scenario: makeStore({ faults: [{ ...CRASH, duration: '1m' }] }) });
   expect(verdicts).toEqual(['store crash of leader: time without service slower']);
 });
+
+test('an outage of a steady length that doubles at half of the faults fails', async () => {
+  const play = (side, { faults }) =>
+    faults.length === 0
+      ? [writes()]
+      : [crashes({ longestGapMs: side === 'head' ? [2_950, 1_480, 2_960, 1_490] : around(1_500) })];
+  const { verdicts } = await gate(play, { scenario: makeStore({ faults: [CRASH] }) });
+  expect(verdicts).toEqual(['store crash of leader: longest gap slower']);
+});

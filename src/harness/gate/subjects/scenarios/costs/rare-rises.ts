@@ -17,6 +17,9 @@ const CONFIRMING_LOOKS = 4;
 /** An outage at four of ten faults misses a look of three faults once in five times, so two looks may lack it. */
 export const MAX_RARE_LOOKS = CONFIRMING_LOOKS + 2;
 
+/** Elections take one to two timeouts, so their samples seldom lie within this factor. A wrong choice costs a further look. */
+const STEADY_FACTOR = 1.2;
+
 /** A heap grows in steps, and a busy machine lengthens some operations. So these figures have outliers in healthy code. */
 const WITH_OUTLIERS: ReadonlySet<CostRow['figure']> = new Set(['memoryBytes', 'aloneMs', 'loadedMs']);
 
@@ -32,7 +35,7 @@ export function withRareRise(judged: JudgedCost, looks: readonly (readonly CostR
   const limit = limitOf(highest);
   const risen = own.map(({ head }) => valueOf(head.samples)).filter((value) => value > limit);
   // Elections take random times, and an idle moment meets a periodic task by chance. Such samples must not cost further looks.
-  const isScattered = isOfWholeFault ? row.unit === 'ms' : row.kind === 'idle';
+  const isScattered = isOfWholeFault ? row.unit === 'ms' && !standsOut(row, limit) : row.kind === 'idle';
   const suspectedAbove = isScattered ? limitOf(limit) : limit;
   if (largestOf(risen) <= suspectedAbove) return judged;
   const trend = findTrend(risen.length, own.length - risen.length);
@@ -57,6 +60,12 @@ export function withRareRise(judged: JudgedCost, looks: readonly (readonly CostR
       isFarAbove: largestOf(risen) > limitOf(suspectedAbove),
     },
   };
+}
+
+/** Whether several samples of HEAD exceed the limit, while those of BASE lie too close together for that to be chance. */
+function standsOut({ base, head }: CostRow, limit: number): boolean {
+  const isSteady = base.samples.length > 1 && largestOf(base.samples) <= STEADY_FACTOR * Math.min(...base.samples);
+  return isSteady && head.samples.filter((each) => each > limit).length > 1;
 }
 
 function findTrend(risen: number, quiet: number): CostTrend {
