@@ -78,7 +78,7 @@ test('the gate fails for more syncs under a checked load, whichever member leads
   expect(subjects.find(({ id }) => id === 'store each write: bytes to disk').causes[0].name).toBe('store_syncs_total');
 });
 
-test.for([
+test.for<[string, object, object, string]>([
   ['a wait under concurrency', {}, { contendedMs: 200 }, 'under load: mean response time'],
   ['a follower that never catches up', { fault: 'crash' }, { copyAfterMs: 60_000 }, 'crash of follower: time to catch up'],
   ['a stall at every third fault', { fault: 'crash' }, { stallMs: 1_500, stallEvery: 3 }, 'crash of follower: longest gap'],

@@ -14,7 +14,7 @@ test.for([
   expect(measureResponseTime({ timeline }, { fromMs: 1_200, toMs: 4_300 })).toEqual(expected);
 });
 
-test.for([
+test.for<[number, number, string[]]>([
   [3_000, 2_000, []],
   [9_000, 4_000, ['unavailableMs', 'longestGapMs']],
 ])('an outage from 1 s to %d ms counts as %d ms in a window that ends at 5 s', ([backMs, countedMs, cutOff]) => {
