@@ -15,7 +15,9 @@ export interface CostSample extends Pick<CostAccount, 'kind' | 'name' | 'through
   /** The successful operations of the period. Undefined for an idle period, whose figures are for one second. */
   readonly operations: number | undefined;
   /** The figures that are no work of the members. */
-  readonly totals?: Partial<Record<FaultFigure | 'aloneMs', number>>;
+  readonly totals?: Partial<Record<FaultFigure | 'aloneMs' | 'loadedMs', number>>;
+  /** The totals that were still growing at the end of the period. */
+  readonly cutOff?: readonly FaultFigure[];
 }
 
 export interface AccountOptions {
@@ -26,7 +28,38 @@ export interface AccountOptions {
 
 export function makeAccounts(samples: readonly CostSample[], options: AccountOptions): CostAccount[] {
   const alike = Map.groupBy(samples, ({ kind, name, through }) => JSON.stringify([kind, name, through]));
-  return [...alike.values()].flatMap(([first, ...others]) => (first ? makeAccount(first, [first, ...others], options) : []));
+  const idle = samples.filter(({ kind }) => kind === 'idle');
+  return [...alike.values()].flatMap((own) => {
+    const [first] = own;
+    if (first === undefined) return [];
+    const account = makeAccount(first, own, options);
+    return first.kind === 'idle' ? account : withIdleErrors(account, own, idle);
+  });
+}
+
+/**
+ * A task that comes every two seconds is in some idle periods and not in others. The idle cost that is subtracted is then too high or
+ * too low in all samples of a system alike, which no test of the samples can see.
+ */
+function withIdleErrors(account: CostAccount, own: readonly CostSample[], idle: readonly CostSample[]): CostAccount {
+  const seconds = own.flatMap(({ work, operations }) => (operations ? work.durationMs / 1_000 / operations : []));
+  if (seconds.length === 0) return account;
+  const perSecond = idle.map((sample) =>
+    divide(
+      sumMembers(sample.work, () => true),
+      unitsOf(sample),
+    ),
+  );
+  const figures = { ...account.figures };
+  for (const figure of WORK_FIGURES) {
+    const cost = figures[figure];
+    const rates = perSecond.flatMap((each) => each[figure] ?? []);
+    const range = Math.max(...rates) - Math.min(...rates);
+    // No idle cost is subtracted from memory.
+    if (cost !== undefined && figure !== 'memoryBytes' && range > 0)
+      figures[figure] = { ...cost, idleError: round(range * medianOf(seconds)) };
+  }
+  return { ...account, figures };
 }
 
 function makeAccount({ kind, name, through, fault }: CostSample, samples: readonly CostSample[], options: AccountOptions) {
@@ -38,7 +71,6 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
       rows,
     );
   };
-  const totals = samples.map((sample) => sample.totals ?? {});
   const services = [...new Set(samples.flatMap(({ work }) => [...work.members.keys()].map(options.serviceOf)))];
   const byService = services.map((service) => [service, readWork((member) => options.serviceOf(member) === service)] as const);
   const operations = samples.flatMap((sample) => sample.operations ?? []);
@@ -51,10 +83,23 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
     ...(fault && { fault }),
     ...(operations.length > 0 && { operations: Math.round(medianOf(operations)) }),
     ...(missed.length > 0 && { missedOperations: Math.round(medianOf(missed)) }),
-    figures: { ...summarise([...FAULT_FIGURES, 'aloneMs'], totals), ...readWork(() => true) },
+    figures: { ...summariseTotals(samples), ...readWork(() => true) },
     ...(services.length > 1 && { services: Object.fromEntries(byService) }),
     ...(counters && { counters }),
   } satisfies CostAccount;
+}
+
+function summariseTotals(samples: readonly CostSample[]): CostAccount['figures'] {
+  const totals = summarise(
+    [...FAULT_FIGURES, 'aloneMs', 'loadedMs'],
+    samples.map((sample) => sample.totals ?? {}),
+  );
+  for (const figure of FAULT_FIGURES) {
+    const cost = totals[figure];
+    const bounds = samples.flatMap((sample) => (sample.cutOff?.includes(figure) ? (sample.totals?.[figure] ?? []) : []));
+    if (cost !== undefined && bounds.length > 0) cost.cutOff = toCostValue(bounds).samples;
+  }
+  return totals;
 }
 
 function unitsOf({ operations, work }: CostSample): number {
