@@ -29,3 +29,7 @@ test("a Python service imports its tree's code and packages, but no loose module
   expect(paths()).not.toContain(`${tree}/src`);
   expect(environmentForTree(tree, undefined, tree)).toEqual({ PATH: process.env['PATH'] });
 });
+
+test('pnpm installs nothing before it runs a script of a tree', () => {
+  expect(environmentForTree('/none/tree', '/none/shop')).toMatchObject({ pnpm_config_verify_deps_before_run: 'false' });
+});

@@ -66,6 +66,8 @@ export function environmentForTree(
     CARGO_TARGET_DIR: undefined,
     CARGO_BUILD_TARGET_DIR: undefined,
     UV_PROJECT_ENVIRONMENT: undefined,
+    // `pnpm run` would remove and install again the packages that the tree got from another folder.
+    pnpm_config_verify_deps_before_run: 'false',
     PATH: joinPaths(packages && join(python, 'bin'), path),
     // After `pip install -e .`, Python would import the checkout. The packages are for an interpreter that is named by its path.
     PYTHONPATH: joinPaths(sources, project, process.env['PYTHONPATH'], packages),

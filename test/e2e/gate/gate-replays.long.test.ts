@@ -83,11 +83,12 @@ test('a login that goes from 1 call to 31 fails', { timeout: 180_000 }, async ()
 });
 
 test('a cache that the first request fills does not fail the login', NIGHTLY, async () => {
-  await gateChange(
+  const { subjects } = await gateChange(
     makeShopWithLogin('await ask(1);'),
     makeShopWithLogin('await ask(1);', 'await (globalThis.filled ??= ask(30));'),
     0,
   );
+  expect(subjects.map(({ verdict }) => verdict)).not.toContain('slower');
 });
 
 test('a login that takes much longer does not pass', NIGHTLY, async () => {

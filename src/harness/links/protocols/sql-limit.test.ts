@@ -20,7 +20,7 @@ test.each([
 
 test("MySQL's binary parameters are read as numbers", () => {
   const double = Buffer.from(Float64Array.of(25).buffer).toString('latin1');
-  const types = '\xfd\0' + '\x06\0' + '\x05\0' + '\x08\x80' + '\x03\0';
+  const types = ['\xfd\0', '\x06\0', '\x05\0', '\x08\x80', '\x03\0'].join('');
   const packet = `\x02\x01${types}\x03tea${double}${'\xff'.repeat(8)}\x0a\0\0\0`;
   expect(readNumbers(packet, 5, {})).toEqual([Number.NaN, null, 25, 2 ** 64, 10]);
   expect(readNumbers(packet.slice(0, -2), 5, {})).toEqual([]);
