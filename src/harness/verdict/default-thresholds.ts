@@ -13,6 +13,15 @@ const FEW_FAILED_CHECKS = `rate>${1 - DEFAULT_SHARE}`;
 /** The default threshold that requires at least one success. It applies to each load, even if the scenario allows failures. */
 export const NO_SUCCESS = 'rate<1';
 
+type Listed = Pick<ThresholdResult, 'metric' | 'threshold'> & Partial<Pick<ThresholdResult, 'passed' | 'isDefault'>>;
+
+/** Leaves out `NO_SUCCESS` beside another threshold on failed operations, unless it broke. Reports list and count the rest. */
+export function omitImplied<Each extends Listed>(all: readonly Each[]): Each[] {
+  const given = all.filter(({ metric, isDefault }) => metric === 'operations_failed' && isDefault !== true);
+  const hasOther = given.some(({ threshold }) => threshold !== NO_SUCCESS);
+  return all.filter((each) => !(hasOther && given.includes(each) && each.threshold === NO_SUCCESS && each.passed !== false));
+}
+
 export interface DefaultsInput {
   readonly loads: readonly Pick<LoadResult, 'load' | 'droppedIn'>[];
   readonly subjects: readonly Subject[];

@@ -4,6 +4,7 @@ import { subjectOf } from '../faults/scheduling/begin-fault.ts';
 import { allThresholds } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { PlannedQuestion } from '../result/parts/questions.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { omitImplied } from './default-thresholds.ts';
 import { ScenarioTopics } from './scenario-topics.ts';
 import { workloadKind } from '../workloads/registry.ts';
 
@@ -15,7 +16,7 @@ export function planQuestions(scenario: ValidScenario): PlannedQuestion[] {
   return [
     topics.scenario(),
     ...Object.keys(loads).map((load) => topics.load(load)),
-    ...allThresholds(scenario).map((threshold) => topics.threshold(threshold)),
+    ...omitImplied(allThresholds(scenario)).map((threshold) => topics.threshold(threshold)),
     ...(hasChecks ? [topics.correctness()] : []),
     ...topics.faults(faults.map((fault) => ({ kind: fault.kind, target: subjectOf(fault) }))),
     ...(faults.length > 0 || nemesis !== undefined ? [topics.recovery()] : []),

@@ -9,6 +9,7 @@ import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { isLocalDoubt, spoilsOthers } from './blame.ts';
 import { isWarning, reasonsFor } from './decide.ts';
+import { omitImplied } from './default-thresholds.ts';
 import { findSpoiled, isLateness } from './lateness.ts';
 import { isBlocking } from './questions.ts';
 import { canBeJudged } from './recovery-evidence.ts';
@@ -144,7 +145,7 @@ function listEvidence(scenario: ScenarioResult): (readonly [PlannedQuestion, boo
   return [
     [topics.scenario(), status === 'complete' || status === 'aborted'],
     ...loads.map(({ load, ended, failed }) => [topics.load(load), isSound && ended > failed && hasCounts(load)] as const),
-    ...thresholds
+    ...omitImplied(thresholds)
       .filter(({ onlyWarns }) => onlyWarns !== true)
       .map((result) => [topics.threshold(result), isSound && result.passed && !spoiled.includes(result)] as const),
     ...(verdicts.correct === 'unchecked' ? [] : [[topics.correctness(), verdicts.correct !== 'unknown'] as const]),

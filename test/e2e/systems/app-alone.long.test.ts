@@ -86,6 +86,13 @@ test("an application that works on the user's files can save them at its end", U
   expect([code, existsSync(join(cwd, 'saved'))], output).toEqual([0, true]);
 });
 
+test('a server that gets no PORT is found at the port that the system chose', NIGHTLY, async () => {
+  const { run } = await makeProject();
+  const { code, output } = await run('run', '--app=node server.cjs', '--url=/notes', '--vus=1', '--duration=1s');
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/app listens on the port [3-6]\d{4} /);
+});
+
 test('it runs where namespaces are denied', NIGHTLY, async () => {
   expect(await checkRun(['unshare'])).toContain('cannot be fully isolated');
 });

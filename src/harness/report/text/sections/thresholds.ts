@@ -17,7 +17,6 @@ import { RANK } from '../layout/fit-screen.ts';
 import { quote } from '../layout/phrase.ts';
 import {
   type ShownThreshold,
-  askedThresholds,
   observedText,
   shownThresholds,
   thresholdMarks,
@@ -33,7 +32,7 @@ export function thresholdSection(scenario: ScenarioResult): Section {
  * script is judged by them.
  */
 export function briefThresholds(scenario: ScenarioResult): Table[] {
-  const { held = [], unjudged = [], missed = [] } = Object.groupBy(askedThresholds(scenario), classify);
+  const { held = [], unjudged = [], missed = [] } = Object.groupBy(shownThresholds(scenario), classify);
   const others = (count: number, all: readonly unknown[]): string =>
     plural(count, count < all.length ? 'more threshold' : 'threshold');
   const ofHeld: Shortening = {

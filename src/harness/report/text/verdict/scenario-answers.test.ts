@@ -12,6 +12,7 @@ import { screen } from '../../formats/screen.ts';
 import { text } from '../../formats/text.ts';
 import { answerRun, exitOf } from './exit.ts';
 import { outcomeOf } from './outcome.ts';
+import { shownThresholds } from './threshold-table.ts';
 import { workloadKinds } from '../../../workloads/registry.ts';
 import { defineWorkload } from '../../../workloads/checked/checked-workload.ts';
 
@@ -121,4 +122,12 @@ test('a missed threshold on failures counts as judged if nothing succeeded, and 
   Object.assign(scenario.totals, { ok: 0, fail: 8, info: 0 });
   expect(describeCoverage(answerRun(partsOf(scenario), []))).toContain('2 of 2 thresholds');
   expect(exitOf(partsOf(scenario))).toEqual({ code: 99, reasons: [expect.stringContaining('all 8')] });
+});
+
+test('the count of thresholds is that of their list', () => {
+  const thresholds = { operations_failed: ['rate<0.01', 'rate<1'], response_time: ['max<9'] };
+  const plan = planQuestions({ ...scenarioOf({ a: arrivals(10, '20s') }, { thresholds }), name: 'steady' });
+  const held = measured(undefined, (scenario) => scenario.thresholds.push({ ...scenario.thresholds[0], threshold: 'rate<0.01' }));
+  expect(shownThresholds(held).map(({ threshold }) => threshold)).toEqual(['max<9', 'rate<0.01']);
+  expect(describeCoverage(answerRun(partsOf(held), plan))).toContain(' 2 of 2 thresholds');
 });

@@ -12,7 +12,7 @@ import { operationFacts } from '../sections/faults.ts';
 import { answerRun } from './exit.ts';
 import { describeFailureCauses, describeWarnings } from './reason-sentences.ts';
 import { targetWords } from './reasons.ts';
-import { askedThresholds, observedText, thresholdMarks } from './threshold-table.ts';
+import { shownThresholds, observedText, thresholdMarks } from './threshold-table.ts';
 import { VERDICT_MARKS } from './verdict-lines.ts';
 
 type Judgement = ShownResult['judgements'][number] & { readonly tone: Mark['tone'] };
@@ -56,7 +56,7 @@ function nameCommit({ environment: { git } }: Run): string {
 }
 
 function listThresholds(scenario: ScenarioResult): Judgement[] {
-  return askedThresholds(scenario).map((each) => {
+  return shownThresholds(scenario).map((each) => {
     const { word = '', tone } = thresholdMarks(each);
     // Users' queries select by the values of this label, so it keeps 'not judged' where reports say 'undecided'.
     return {

@@ -1,12 +1,11 @@
 // The marks, observed values and notes in the table of a scenario's thresholds.
 
-import { isAboutFailures } from '../../../result/evidence.ts';
 import { metricNameOf } from '../../../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
 import { parseMetric } from '../../../scenario/thresholds.ts';
 import { answerScenario } from '../../../verdict/scenario-answers.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
-import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
+import { NO_SUCCESS, omitImplied } from '../../../verdict/default-thresholds.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { labelMetric } from '../load-labels.ts';
@@ -27,7 +26,7 @@ export function shownThresholds(scenario: ScenarioResult): ShownThreshold[] {
     answerScenario(scenario, [scenario], () => ''),
     ({ name }) => name,
   );
-  return labelThresholds(scenario).map((each) => {
+  return omitImplied(labelThresholds(scenario)).map((each) => {
     const isOpen = answers.get(topics.threshold(each).name)?.some(({ answer }) => answer === 'not answered') === true;
     return { ...each, isUnjudged: each.passed && isOpen };
   });
@@ -45,16 +44,6 @@ export function labelThresholds(scenario: ScenarioResult): Omit<ShownThreshold, 
       ? each
       : { ...each, note: each.note.replace(/^\S+ of \d+ operations?/, '$& after the warm-up') },
   );
-}
-
-/**
- * Returns the thresholds for the short report. Omits the default threshold "at least one operation must succeed" if it held, and
- * another threshold judges failures.
- */
-export function askedThresholds(scenario: ScenarioResult): ShownThreshold[] {
-  const all = shownThresholds(scenario);
-  const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);
-  return all.filter((each) => !(hasOther && each.passed && isAboutFailures(each) && each.threshold === NO_SUCCESS));
 }
 
 const UNDECIDED: Mark = { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'undecided' };

@@ -93,7 +93,7 @@ function showSpeed(scenario: ScenarioResult): ShownVerdict {
 
 function fastWords(scenario: ScenarioResult): string {
   const { verdicts } = scenario;
-  const thresholds = scenario.thresholds.filter(({ onlyWarns }) => onlyWarns !== true);
+  const thresholds = shownThresholds(scenario).filter(({ onlyWarns }) => onlyWarns !== true);
   const open = thresholds.filter(({ undecided }) => undecided).length;
   const missed = thresholds.filter(({ passed }) => !passed).length - open;
   const number = thresholds.length;

@@ -1,11 +1,14 @@
 // The member of a compose project that is a process on this machine.
 
+import { sum } from '../../../../../runtime/sum.ts';
 import { poll } from '../../../../../runtime/wait.ts';
 import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
+import { statOf } from '../../../../observe/resources/proc-files.ts';
 import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
 import type { Guard } from '../../../members/guard.ts';
 import type { MemberProfiling } from '../../../members/member-profiling.ts';
 import { LastLines, readLines } from '../../../members/output-lines.ts';
+import { membersOfFamily } from '../../../members/process-family.ts';
 import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
 import { inheritedEnvironment } from '../../../members/tracing-environment.ts';
 import { type Happening, LaunchError } from '../../../running-system.ts';
@@ -40,8 +43,13 @@ export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDef
 const POLL_MS = 100;
 /** Time between two searches for writes to the user's files, each of which reads the list of processes. */
 const WRITES_POLL_MS = { starting: 100, ready: 1_000 };
-/** A port in the ephemeral range is usually a build tool's. It counts as the application's if no other follows in this time. */
-const HIGH_PORT_AFTER_MS = 45_000;
+/**
+ * A port in the ephemeral range is a build tool's, or that of a server without `PORT`. It counts as the application's if no other
+ * follows in this time, which is shorter once the programs have stopped computing.
+ */
+const HIGH_PORT_AFTER_MS = { busy: 45_000, idle: 5_000 };
+/** Programs that use less CPU time than this in the shorter wait are idle. */
+const IDLE_SECONDS = 0.1;
 /** The usual port of gRPC lies among the ephemeral ones. */
 const GRPC_PORT = 50_051;
 const NETWORK_ERROR =
@@ -57,6 +65,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   pids: readonly number[] | undefined;
   readonly #options: AppMemberOptions;
   #listensSinceMs: number | undefined;
+  #lastWork: { readonly atMs: number; readonly seconds: number } | undefined;
   readonly #running = new Set<ChildHandle>();
   #setup: ChildHandle | undefined;
   #tests: ChildHandle | undefined;
@@ -206,8 +215,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     const listeners = await network.readListeners();
     const ports = mainFirst(listeners.map(({ port }) => port).toSorted((a, b) => a - b));
     // Debuggers and build tools listen before the application does.
-    if (ports.length > 0) this.#listensSinceMs ??= this.clock.now();
-    const hasWaited = this.clock.now() - (this.#listensSinceMs ?? Infinity) >= HIGH_PORT_AFTER_MS;
+    const hasWaited = ports.length > 0 && this.#hasWaitedForPort();
     const likely = ports.filter((port) => (port < FIRST_EPHEMERAL_PORT || port === GRPC_PORT || hasWaited) && !isSidePort(port));
     const wanted = network.listener?.port ?? plan.outline.ports[0];
     const listener = listeners.find(({ port }) => port === (wanted ?? likely[0]));
@@ -220,6 +228,15 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     if (wanted === undefined)
       onNote(`${APP} listens on the port ${listener.port} of its private network. --port chooses another one`);
     return true;
+  }
+
+  #hasWaitedForPort(): boolean {
+    const atMs = this.clock.now();
+    const pids = [...this.#running].flatMap(({ family }) => (family === undefined ? [] : membersOfFamily(family)));
+    const seconds = sum(pids, (pid) => statOf(pid)?.seconds ?? 0);
+    if (this.#lastWork === undefined || Math.abs(seconds - this.#lastWork.seconds) >= IDLE_SECONDS) this.#lastWork = { atMs, seconds };
+    this.#listensSinceMs ??= atMs;
+    return atMs - this.#listensSinceMs >= HIGH_PORT_AFTER_MS.busy || atMs - this.#lastWork.atMs >= HIGH_PORT_AFTER_MS.idle;
   }
 
   /** Kills the application and its commands at the first sign of a write to the user's files. */
