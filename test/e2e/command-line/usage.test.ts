@@ -174,6 +174,13 @@ test('a compose file under another of its usual names is suggested', async () =>
   expect(code).toBe(104);
 });
 
+test('init refuses a compose file that has only a comment', async () => {
+  const file = join(folder, 'empty.yaml');
+  writeFileSync(file, '# later\n');
+  const { code, err } = await windtunnelHere('init', file, '--url', '/');
+  expect([code, err]).toEqual([1, expect.stringContaining('empty.yaml has no services')]);
+});
+
 test('a history that cannot be written is no unexpected error', { tags: 'heavy' }, async () => {
   mkdirSync(join(folder, 'history-lin-kv.jsonl'));
   const { code, err } = await windtunnelHere('maelstrom', '--results', folder);

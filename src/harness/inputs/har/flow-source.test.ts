@@ -232,7 +232,7 @@ test('recorded text stays text', () => {
 test.each([
   ['{"log":', 'a.har is not JSON'],
   ['{"log":{"entries":[{"request":{}}]}}', 'a.har is not a HAR file: log.entries.0.request.method is missing or wrong'],
-  ['{"log":{"entries":[]}}', 'a.har has no request to repeat'],
+  ['{"log":{"entries":[]}}', 'a.har has no request to repeat: static files, beacons'],
 ])('%s is refused', (content, message) => {
   expect(() => readRecording(content, 'a.har')).toThrow(message);
 });

@@ -15,13 +15,7 @@ import {
 } from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { quote } from '../layout/phrase.ts';
-import {
-  type ShownThreshold,
-  observedText,
-  shownThresholds,
-  thresholdMarks,
-  thresholdNote,
-} from '../verdict/threshold-table.ts';
+import { type ShownThreshold, observedText, shownThresholds, thresholdMarks, thresholdNote } from '../verdict/threshold-table.ts';
 
 export function thresholdSection(scenario: ScenarioResult): Section {
   return section('thresholds', [toTable(shownThresholds(scenario).map((each) => toRow(each, scenario)))]);

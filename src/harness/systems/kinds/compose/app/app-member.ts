@@ -234,7 +234,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     const atMs = this.clock.now();
     const pids = [...this.#running].flatMap(({ family }) => (family === undefined ? [] : membersOfFamily(family)));
     const seconds = sum(pids, (pid) => statOf(pid)?.seconds ?? 0);
-    if (this.#lastWork === undefined || Math.abs(seconds - this.#lastWork.seconds) >= IDLE_SECONDS) this.#lastWork = { atMs, seconds };
+    if (this.#lastWork === undefined || Math.abs(seconds - this.#lastWork.seconds) >= IDLE_SECONDS)
+      this.#lastWork = { atMs, seconds };
     this.#listensSinceMs ??= atMs;
     return atMs - this.#listensSinceMs >= HIGH_PORT_AFTER_MS.busy || atMs - this.#lastWork.atMs >= HIGH_PORT_AFTER_MS.idle;
   }
