@@ -105,3 +105,14 @@ test('a signed cookie is hidden as it is sent, decoded, and without its signatur
     '*** *** *** sepia',
   );
 });
+
+test('a large body is shown by its size, and a password at its end is still found', () => {
+  const orders = Array.from({ length: 5_000 }, (_, at) => ({ id: `order-${at}-of-many` }));
+  const body = JSON.stringify({ orders, login: { password: 'plum-4471-lantern' } });
+  const secrets: string[] = [];
+  expect(shownBody(body, (secret) => void secrets.push(secret))).toBe('*** (139 kB)');
+  expect(shownBody(body)).toBe('*** (139 kB)');
+  expect(shownBody('*** (139 kB)')).toBe('*** (139 kB)');
+  expect(secrets).toHaveLength(1_001);
+  expect([secrets[0], secrets.at(-1)]).toEqual(['order-0-of-many', 'plum-4471-lantern']);
+});

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { attempt } from './attempt.ts';
 import { hidePathTokens } from './path-tokens.ts';
-import { HIDDEN, rememberLoadSecret } from './secrets.ts';
+import { HIDDEN, MAX_SECRETS, rememberLoadSecret } from './secrets.ts';
 import { isSecretName } from './secret-names.ts';
 
 /**
@@ -28,6 +28,8 @@ const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|
  * the same.
  */
 const LARGE = 4_096;
+/** A longer body is shown only by its size, even if it is JSON or a form. Results would otherwise grow with the body. */
+const MAX_SHOWN_BODY_LENGTH = 64 * 2 ** 10;
 const MIN_COOKIE_PART = 16;
 /** A shorter secret of the environment may be a word of a path by chance, and hiding it would rename the scenario. */
 const MIN_PATH_SECRET_LENGTH = 12;
@@ -137,13 +139,34 @@ export function shownData(data: unknown, onSecret: OnSecret = ignore, name = '')
   return Object.fromEntries(Object.entries(data).map(([key, item]) => [key, shownData(item, onSecret, nameOf(key))]));
 }
 
-/** Hides the values of a body of JSON or of a form. Any other body is hidden as a whole. */
+/** Hides the values of a body of JSON or of a form. Any other body, and a very long one, is hidden as a whole. */
 export function shownBody(body: string, onSecret: OnSecret = ignore): string {
-  const data = parsed(body);
-  if (data !== undefined) {
-    const kept = JSON.stringify(shownData(data, onSecret));
-    return kept === JSON.stringify(data) ? body : kept;
+  if (body.length > MAX_SHOWN_BODY_LENGTH) {
+    if (onSecret !== ignore) reportSecretsOfBody(body, onSecret);
+    return hide('', body, onSecret);
   }
+  const data = parsed(body);
+  if (data === undefined) return shownText(body, onSecret);
+  const kept = JSON.stringify(shownData(data, onSecret));
+  return kept === JSON.stringify(data) ? body : kept;
+}
+
+/** Reports the secrets that `shownBody` hides. Of those without a secret name, it reports only as many as can be remembered. */
+function reportSecretsOfBody(body: string, onSecret: OnSecret): void {
+  const data = parsed(body);
+  if (data === undefined) return void shownText(body, onSecret);
+  const found = new Set<string>();
+  const report: OnSecret = (secret, name) => {
+    found.add(secret);
+    onSecret(secret, name);
+  };
+  forEachValue(data, '', undefined, (name, value) => {
+    if (found.size < MAX_SECRETS || isSecretName(name)) shown(name, value, report);
+  });
+}
+
+/** Like `shownBody`, for a body that is not JSON. */
+function shownText(body: string, onSecret: OnSecret): string {
   if (/^[\w.%[\]-]+=[^\n]*$/.test(body)) return shownQuery(body, onSecret);
   // Finds the credentials of XML, YAML, GraphQL and multipart forms.
   for (const [, name = '', value = ''] of body
@@ -218,11 +241,19 @@ export function rememberSecretsOfSetup(result: unknown): void {
   });
 }
 
-/** Visits all strings and numbers with their field names. Everything nested under a secret name gets that name. */
-function forEachValue(data: unknown, name: string, seen: Set<object>, visit: (name: string, value: string) => void): void {
+/**
+ * Visits all strings and numbers with their field names. Everything nested under a secret name gets that name.
+ * @param seen undefined if the data cannot have a cycle
+ */
+function forEachValue(
+  data: unknown,
+  name: string,
+  seen: Set<object> | undefined,
+  visit: (name: string, value: string) => void,
+): void {
   if (typeof data === 'string' || typeof data === 'number' || typeof data === 'bigint') return visit(name, String(data));
-  if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data) || seen.has(data)) return;
-  seen.add(data);
+  if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data) || seen?.has(data) === true) return;
+  seen?.add(data);
   if (Array.isArray(data) || data instanceof Set) for (const item of data) forEachValue(item, name, seen, visit);
   else
     for (const [key, item] of data instanceof Map ? data : Object.entries(data))
@@ -235,7 +266,7 @@ export function secretsOfRequest(url: string, headers: Readonly<Record<string, u
   const onSecret: OnSecret = (secret) => void found.push(secret);
   hideUserAndQuery(url, onSecret);
   for (const [name, value] of Object.entries(headers)) shownHeader(name, String(value), onSecret);
-  if (body !== undefined) shownBody(body, onSecret);
+  if (body !== undefined) reportSecretsOfBody(body, onSecret);
   return found;
 }
 

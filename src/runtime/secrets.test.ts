@@ -101,3 +101,17 @@ test('a thread knows the secrets that were remembered before it started', async 
   const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(code)}`), { execArgv: [] });
   expect(await once(worker, 'message')).toEqual(['it is ***.']);
 });
+
+test('many secrets are hidden alike at each use, although later uses have an index', () => {
+  const many = [
+    ...Array.from({ length: 200 }, (_, at) => `user${at}@example.test`),
+    SECRET,
+    'tree',
+    'k7',
+    'k7f3a90c',
+    'k7f3a90c1d2e55aa',
+  ];
+  const text = `user7%40example.test user199@example.test user200@example.test ${btoa('user5@example.test')} ${SECRET} tree street k7 k7f3a90c1d2e55aa user12@exam`;
+  for (let use = 0; use < 3; use++)
+    expect(hideSecrets(text, many)).toBe('*** *** user200@example.test *** *** *** street *** *** ***');
+});

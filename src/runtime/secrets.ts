@@ -4,16 +4,15 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { fingerprint, FingerprintTable, type OnEntry } from './fingerprint-table.ts';
 import { CREDENTIAL, UNQUOTED_CREDENTIAL } from './secret-names.ts';
+import { formEncoded, HIDDEN, hideOne, Spellings, spellingsOf } from './secret-spellings.ts';
 
-export const HIDDEN = '***';
+export { HIDDEN };
 
 /** Keys of the environment data through which threads inherit the secrets that were remembered before they started. */
 const INHERITED = 'windtunnel.secrets';
 const INHERITED_TABLE = 'windtunnel.fingerprints';
 /** Limit on remembered secrets, which bounds the time to search a text. A large body can have any number of secret values. */
-const MAX_SECRETS = 1_000;
-/** Secrets shorter than this are hidden only as whole words. */
-const LONG = 8;
+export const MAX_SECRETS = 1_000;
 
 /** What stands between a name and its quoted value: the name's own quote, the separator, a list's bracket, a colour, Python's b. */
 const BEFORE_VALUE = String.raw`(?:\\?["'])?(?: ?(?:=>|[:=])|(?<=\('[\w-]{1,60}'),)\s{0,20}(?:\[\s{0,20})?(?:\x1b\[\d\dm)?b?`;
@@ -36,7 +35,7 @@ const NAMED = [
 ];
 
 const secrets = new Set<string>(getEnvironmentData(INHERITED) as string[] | undefined);
-let spellings = spellingsOf(secrets);
+let spellings = new Spellings(secrets);
 
 const inheritedMemory = getEnvironmentData(INHERITED_TABLE) as SharedArrayBuffer | undefined;
 /** Hashes of the secrets that the load uses. Undefined until one is remembered, or a load generator starts. */
@@ -70,7 +69,7 @@ export function rememberSecrets(values: Iterable<string>): void {
 }
 
 function applySecrets(): void {
-  spellings = spellingsOf(secrets);
+  spellings = new Spellings(secrets);
   setEnvironmentData(INHERITED, [...secrets]);
 }
 
@@ -147,7 +146,7 @@ export function addFingerprints(entries: Int32Array): void {
 export function forgetSecrets(): void {
   secrets.clear();
   publicNames.clear();
-  spellings = [];
+  spellings = new Spellings([]);
   tokenSpellings = [];
   table = undefined;
   unreported = undefined;
@@ -168,59 +167,16 @@ export function hideLoadSecrets(text: string): string {
   return known.replace(text, HIDDEN).replace(IN_PATH, hideInPath);
 }
 
+/** A request that is sent again and again passes the same list to `hideSecrets` for each of its failures. */
+const spellingsOfLists = new WeakMap<readonly string[], Spellings>();
+
 /**
  * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the end of the text.
- * @param more secrets of this text alone, such as those of the request to which it is the response
+ * @param more secrets of this text alone, such as those of the request to which it is the response. The list must not change
  */
 export function hideSecrets(text: string, more: readonly string[] = []): string {
-  const all = more.length === 0 ? spellings : [...spellingsOf(more), ...spellings];
-  const withoutKnown = hideLoadSecrets(all.reduce(hideOne, text));
+  const withoutMore =
+    more.length === 0 ? text : spellingsOfLists.getOrInsertComputed(more, () => new Spellings(more)).hideIn(text);
+  const withoutKnown = hideLoadSecrets(spellings.hideIn(withoutMore));
   return NAMED.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutKnown);
-}
-
-function hideOne(text: string, secret: string): string {
-  const start = secret.slice(0, LONG);
-  let [done, from] = ['', 0];
-  for (let at = text.indexOf(start); at >= 0; at = text.indexOf(start, Math.max(from, at + 1))) {
-    let end = at + start.length;
-    while (end - at < secret.length && text[end] === secret[end - at]) end++;
-    const isWhole = end - at === secret.length;
-    // '/checkout' is not a part of 'checkout-5f3a9c'.
-    const isFirstWord = () => /^[A-Za-z][a-z]{1,11}[-_]$/.test(secret.slice(0, end - at + 1));
-    const isCutOff = (end === text.length && !isFirstWord()) || text[end] === '…';
-    const isWord = () => !/[\p{L}\d]/u.test(`${text[at - 1] ?? ''}${text[end] ?? ''}`);
-    if (secret.length >= LONG ? !isWhole && !isCutOff : !isWord()) continue;
-    done += text.slice(from, at) + HIDDEN;
-    from = end;
-  }
-  return done + text.slice(from);
-}
-
-function formEncoded(value: string): string {
-  return new URLSearchParams([['', value]]).toString().slice(1);
-}
-
-/** Returns the encodings in which programs may repeat the values, longest first. */
-function spellingsOf(values: Iterable<string>): string[] {
-  const all = [...values].flatMap((value) => {
-    const json = JSON.stringify(value).slice(1, -1);
-    const percent = encodeURIComponent(value.toWellFormed());
-    return [
-      value,
-      json,
-      // The value escaped twice, as in a JSON body that is quoted inside JSON.
-      JSON.stringify(json).slice(1, -1),
-      // PHP escapes slashes, and Python escapes all non-ASCII characters.
-      json.replaceAll('/', '\\/'),
-      json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
-      percent,
-      formEncoded(value),
-      value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
-      // A secret with line breaks: error messages join its lines, and logs are searched line by line.
-      value.replaceAll(/\s+/g, ' '),
-      ...value.split(/\r?\n/).filter((line) => line.length >= 2 * LONG),
-      ...(value.length >= LONG ? [Buffer.from(value).toString('base64').replace(/=+$/, '')] : []),
-    ];
-  });
-  return [...new Set(all)].filter((spelling) => spelling !== '').sort((a, b) => b.length - a.length);
 }

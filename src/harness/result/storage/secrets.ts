@@ -14,8 +14,6 @@ import { findTokens } from '../../../runtime/tokens.ts';
 import type { Run } from '../schema.ts';
 import { mayNameOperation } from '../routes/find-operation.ts';
 
-const ignore: OnSecret = () => {};
-
 const SETTING = /(^|_)(MODE|ENV|ENVIRONMENT|STAGE|SCENARIO|FLOW|PROFILE|TYPE|REGION|NAME|VERSION)$/i;
 
 /**
@@ -25,7 +23,7 @@ const SETTING = /(^|_)(MODE|ENV|ENVIRONMENT|STAGE|SCENARIO|FLOW|PROFILE|TYPE|REG
  * @param sent names of further options whose values are sent
  */
 export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []): T {
-  return mapTexts(shownConfiguration(configuration, ignore, sent), (text) => hideSecrets(text)) as T;
+  return mapTexts(shownConfiguration(configuration, undefined, sent), (text) => hideSecrets(text)) as T;
 }
 
 /**
@@ -68,7 +66,7 @@ function isSetting(name: string, value: string): boolean {
   return SETTING.test(name) && /^[\w .-]+$/.test(value) && findTokens(value).length === 0;
 }
 
-function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly string[], name = ''): unknown {
+function shownConfiguration(value: unknown, onSecret: OnSecret | undefined, sent: readonly string[], name = ''): unknown {
   if (name === 'body' && typeof value === 'string') return shownBody(value, onSecret);
   if (['body', 'request', 'params', 'env', ...sent].includes(name)) return shownData(value, onSecret);
   if (typeof value === 'string') return name === 'url' || /^[a-z\d+.-]+:\/\//i.test(value) ? shownUrl(value, onSecret) : value;
