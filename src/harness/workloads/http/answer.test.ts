@@ -45,3 +45,18 @@ test('a message does not repeat a value that request() made, also where it is cu
     await server.close();
   }
 });
+
+test('a repeated message is quoted without a search for secrets, unless it had one', () => {
+  let searches = 0;
+  const withSecret = {
+    ...request,
+    get secrets() {
+      searches++;
+      return ['made-for-this-request'];
+    },
+  };
+  const quoteThrice = (body: string) => [1, 2, 3].map(() => answered(withSecret, 500, Buffer.from(body)));
+  expect(quoteThrice('the queue is full')).toMatchObject(Array(3).fill({ message: 'the queue is full' }));
+  expect(searches).toBe(1);
+  expect(quoteThrice('no user made-for-this-request')).toMatchObject(Array(3).fill({ message: 'no user ***' }));
+});

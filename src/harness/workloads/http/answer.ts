@@ -76,14 +76,27 @@ function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer
     // The body cannot be decompressed, so the failure is reported with its status alone.
     return undefined;
   }
-  const text = hideSecrets(
-    decodeBodyText(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4),
-    request.secrets,
-  )
-    .replaceAll(/\s+/g, ' ')
+  const text = hideSecretsOf(request, decodeBodyText(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4))
+    .replaceAll(/\s{2,}|[^\S ]/g, ' ')
     .trim()
     .slice(0, LONGEST_MESSAGE);
   return text === '' || text.startsWith('<') || /[\p{Cc}\uFFFD]/u.test(text) ? undefined : text;
+}
+
+/** Recent messages in which nothing had to be hidden. */
+const harmlessMessages = new Set<string>();
+const MAX_HARMLESS_MESSAGES = 100;
+
+/**
+ * Hides the secrets of a request in the message of its failure. Finding them takes longer than sending the request, and an
+ * overloaded server repeats a few messages. A message that an earlier failure has quoted unchanged can reveal nothing new.
+ */
+function hideSecretsOf(request: JudgedRequest, message: string): string {
+  if (harmlessMessages.has(message)) return message;
+  const shown = hideSecrets(message, request.secrets);
+  if (harmlessMessages.size === MAX_HARMLESS_MESSAGES) harmlessMessages.clear();
+  if (shown === message) harmlessMessages.add(message);
+  return shown;
 }
 
 /** Returns the outcome of a request without a usable response. @param sent whether the server may have seen the request */
@@ -91,7 +104,7 @@ export function unanswered(request: JudgedRequest, code: string, sent: boolean, 
   return {
     outcome: outcomeOf(request, sent),
     code,
-    ...(message !== undefined && { message: hideSecrets(message, request.secrets) }),
+    ...(message !== undefined && { message: hideSecretsOf(request, message) }),
   };
 }
 

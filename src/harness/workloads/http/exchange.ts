@@ -42,6 +42,8 @@ export interface ExchangeContext {
 
 /** Error codes that mean that the server had closed the connection. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
+/** Ends a request whose outcome is already reported. One error serves all, because a stack trace costs as much as a request. */
+const ABANDONED = new Error('the request was cancelled');
 const NO_HEADERS: HttpAnswer['headers'] = {};
 const CLOSES_AFTER_EACH = "; if the server closes after each response, send the header 'connection: close'";
 
@@ -133,7 +135,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#idleMs = this.#connection?.began(this.#sentAgainMs) ?? 0;
     if (this.#closed !== undefined) this.#resent = 1;
     // The request was abandoned while its connection was being made.
-    if (this.#isOver) controller.abort(new Error('the request was cancelled'));
+    if (this.#isOver) controller.abort(ABANDONED);
   }
 
   onRequestSent(): void {
@@ -241,7 +243,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     if (connection === undefined) this.#connections.leave(this);
     else if (controller === undefined) this.#connections.withdraw(connection);
     else {
-      controller.abort(new Error(code));
+      controller.abort(ABANDONED);
       this.#connections.giveBack(connection);
     }
     this.#tell({ ...answer, exchange });

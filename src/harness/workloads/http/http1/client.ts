@@ -62,6 +62,7 @@ export class Http1Client implements Controller, AnswerListener {
   /** Clients that got a response in this turn of the event loop. They send their next requests after all responses are read. */
   static readonly #answered: Http1Client[] = [];
   readonly #options: Http1Options;
+  readonly #origin: URL;
   readonly #connect: buildConnector.connector;
   readonly #reader = new AnswerReader(this);
   #socket: Socket | undefined = undefined;
@@ -80,6 +81,7 @@ export class Http1Client implements Controller, AnswerListener {
 
   constructor(options: Http1Options) {
     this.#options = options;
+    this.#origin = new URL(options.origin);
     const callback = (length: number): boolean => {
       this.#receive(RECEIVED, length);
       return true;
@@ -143,7 +145,7 @@ export class Http1Client implements Controller, AnswerListener {
   }
 
   #open(request: RequestText, text: string, handler: RequestHandler): void {
-    const { host, hostname, protocol, port } = new URL(this.#options.origin);
+    const { host, hostname, protocol, port } = this.#origin;
     this.#secureHost = protocol === 'https:' ? request.host : undefined;
     const name = unbracketed(this.#secureHost?.replace(/:\d+$/, '') ?? '');
     const place = {
@@ -174,7 +176,8 @@ export class Http1Client implements Controller, AnswerListener {
       if (error instanceof errors.SocketError && this.#reader.endsByClosing) this.#end(false);
       else this.abort(error);
     };
-    const closed = (): void => broke(new errors.SocketError('other side closed'));
+    // A socket that this client has closed needs no error, whose stack trace is costly.
+    const closed = (): void => void (this.#socket === socket && broke(new errors.SocketError('other side closed')));
     socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length));
     return (this.#socket = socket.on('error', broke).on('end', closed).on('close', closed));
   }
