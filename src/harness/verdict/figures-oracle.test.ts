@@ -104,7 +104,16 @@ function oracleOf({ loads }: Simulation, { result, requests, operations }: Simul
     return { startMs: startTime, endMs: Math.min(result.durationMs, endsWithLast ? lastMs : stopMs) };
   };
   const spans = new Map(Object.keys(loads).map((load) => [load, spanOf(load)]));
-  const rateFrom = (fromMs: number, log: readonly Logged[], of: readonly string[]) => {
+  /** The operations of a load with a constant rate count for less if more of them ended than the load offered. */
+  const weightOf = ({ load }: Logged, fromMs: number) => {
+    const { executor, rate } = loads[load]?.schedule ?? {};
+    const { startMs = 0, endMs = 0 } = spans.get(load) ?? {};
+    const ended = select(operations, { load }).filter((each) => each.endMs >= fromMs && each.endMs <= endMs);
+    const offered = (Number(rate) * (endMs - Math.max(fromMs, startMs))) / 1_000;
+    return executor === 'constant-arrival-rate' ? Math.min(1, offered / ended.length) : 1;
+  };
+  const isOperation = (each: Logged) => operations.includes(each) || loads[each.load]?.pauseMs === undefined;
+  const rateFrom = (fromMs: number, log: readonly Logged[], of: readonly string[], isLimited = true) => {
     const own = of.flatMap((load) => spans.get(load) ?? []);
     const edges = [fromMs, ...own.flatMap(({ startMs, endMs }) => [startMs, endMs])]
       .filter((ms) => ms >= fromMs)
@@ -112,7 +121,8 @@ function oracleOf({ loads }: Simulation, { result, requests, operations }: Simul
     const isRunning = (ms: number) => own.some(({ startMs, endMs }) => ms >= startMs && ms < endMs);
     const lengthMs = edges.slice(0, -1).reduce((all, ms, at) => all + (isRunning(ms) ? (edges[at + 1] as number) - ms : 0), 0);
     const ended = log.filter(({ load, endMs }) => endMs >= fromMs && endMs <= (spans.get(load)?.endMs ?? 0));
-    return lengthMs === 0 ? undefined : (1_000 * ended.length) / lengthMs;
+    const counted = ended.reduce((all, each) => all + (isLimited && isOperation(each) ? weightOf(each, fromMs) : 1), 0);
+    return lengthMs === 0 ? undefined : (1_000 * counted) / lengthMs;
   };
   const rate = (log: readonly Logged[], of: readonly string[]) => {
     const hasWarmedUp = operations.some(({ load, endMs }) => of.includes(load) && endMs < warmupMs);
@@ -140,7 +150,7 @@ function oracleOf({ loads }: Simulation, { result, requests, operations }: Simul
       max: at(100),
     };
   };
-  return { warmupMs, row, rate, wholeRate: (log: readonly Logged[], of: readonly string[]) => rateFrom(0, log, of) ?? 0 };
+  return { warmupMs, row, rate, wholeRate: (log: readonly Logged[], of: readonly string[]) => rateFrom(0, log, of, false) ?? 0 };
 }
 
 /** Thresholds, and the field of a row that each must observe. */

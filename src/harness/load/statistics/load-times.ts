@@ -5,6 +5,8 @@ import type { Phase } from '../../result/schema.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { isCounted } from '../../scenario/warm-up-length.ts';
+import { constantArrivalRate } from '../../workloads/executors/constant-arrival-rate.ts';
+import { hasExecutor } from '../../workloads/executors/executor-kind.ts';
 
 /** Returns the milliseconds of a phase in which any of the loads ran. */
 export type RunningTime = (selected: {
@@ -23,6 +25,8 @@ interface Interval {
 /** The time in which one load ran: while it began operations, and perhaps while it waited for the last of them. */
 export class LoadSpan implements Interval {
   readonly startMs: number;
+  /** Operations that the load offers in each millisecond. Undefined if that number varies. */
+  readonly offeredPerMs: number | undefined;
   /** Whether the load ends after a number of iterations, and not at a fixed time. */
   readonly #isCounted: boolean;
   /** The planned end, or the time at which the run was stopped. */
@@ -36,6 +40,8 @@ export class LoadSpan implements Interval {
     this.startMs = load.startTimeMs;
     this.#stopMs = load.startTimeMs + load.durationMs;
     this.#isCounted = isCounted(load);
+    const isEven = hasExecutor(load, constantArrivalRate) && load.arrivals === 'even' && (load.retries ?? 0) === 0;
+    this.offeredPerMs = isEven ? load.rate / load.timeUnitMs : undefined;
   }
 
   stopped(atMs: number): void {

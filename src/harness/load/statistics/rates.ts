@@ -18,11 +18,21 @@ export class Tally {
   /** `onTime` ended while the load began operations, and `late` afterwards. Both are in the order of PHASES. */
   readonly #onTime = PHASES.map(() => 0);
   readonly #late = PHASES.map(() => 0);
+  readonly #offer: Offer | undefined;
 
-  /** @param span when the load ran; by default always */
-  constructor(phaseAt: (ms: number) => Phase, span?: LoadSpan) {
+  /**
+   * @param span when the load ran; by default always
+   * @param offer limits the rate, if the things are operations of a load with a constant rate
+   */
+  constructor(phaseAt: (ms: number) => Phase, span?: LoadSpan, offer?: Offer) {
     this.#phaseAt = phaseAt;
     this.#span = span;
+    this.#offer = offer;
+  }
+
+  /** Returns the share of what ended in these phases that counts towards a rate. */
+  countedShare(phases: readonly Phase[], runningTime: RunningTime): number {
+    return this.#offer?.countedShare(phases, runningTime) ?? 1;
   }
 
   add(endedMs: number, amount = 1): void {
@@ -41,6 +51,30 @@ export class Tally {
     const hasLate = withStragglers || this.#span?.includesWait === true;
     const amountAt = (at: number): number => (this.#onTime[at] as number) + (hasLate ? (this.#late[at] as number) : 0);
     return sum(phases, (phase) => amountAt(PHASES.indexOf(phase)));
+  }
+}
+
+/**
+ * Keeps the rates of a load at or below its constant rate. If a generator or a system is 0.7 s behind when the warm-up ends, and
+ * catches up within the next 6 s, then 67 operations end for every 60 that were offered. Nobody has shown that the system
+ * sustains 67, so each operation of that stretch counts as 60/67.
+ */
+export class Offer {
+  readonly #load: string;
+  readonly #perMs: number;
+  /** All operations of the load that its schedule has offered. */
+  readonly ends: Tally;
+
+  constructor(load: string, perMs: number, ends: Tally) {
+    this.#load = load;
+    this.#perMs = perMs;
+    this.ends = ends;
+  }
+
+  countedShare(phases: readonly Phase[], runningTime: RunningTime): number {
+    const offered = this.#perMs * sum(phases, (phase) => runningTime({ phase, loads: [this.#load] }));
+    const ended = this.ends.within(phases);
+    return ended > offered ? offered / ended : 1;
   }
 }
 
@@ -63,8 +97,11 @@ export function rateIn(
   withStragglers = false,
 ): number | undefined {
   const [phases, lengthMs] = [phasesIn(stretch), lengthOf(stretch, runningTime)];
+  if (lengthMs <= 0) return undefined;
   const ended = sum(cells, ({ ends }) => ends.within(phases, withStragglers));
-  return lengthMs > 0 ? perSecond(ended, lengthMs) : undefined;
+  const counted = withStragglers ? ended : sum(cells, ({ ends }) => ends.within(phases) * ends.countedShare(phases, runningTime));
+  // A limited rate is rounded, because a threshold such as rate>=100 must not fail at 99.99999999999999.
+  return counted === ended ? perSecond(ended, lengthMs) : Number(perSecond(counted, lengthMs).toPrecision(12));
 }
 
 /** Divides what ended in a stretch by the stretch's length. A stretch without length has the rate 0. */

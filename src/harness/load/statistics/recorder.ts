@@ -20,7 +20,7 @@ import { MAX_OPERATIONS, NameLimit, NOTHING_JUDGED } from './name-limit.ts';
 import type { LoadEvent } from '../../workloads/operation.ts';
 import { OperationRecorder } from './timelines/operation-recorder.ts';
 import { P99Recovery } from './faults/p99-recovery.ts';
-import { type CreateTally, perSecond, Tally } from './rates.ts';
+import { type CreateTally, Offer, perSecond, Tally } from './rates.ts';
 import { type Sample, SampleRecorder } from './requests/sample-recorder.ts';
 import { SuccessTimes } from './faults/success-times.ts';
 import type { TagFilters } from './tags/tag-filters.ts';
@@ -62,7 +62,7 @@ type FrequentEvent = 'scheduled' | 'started' | 'ended' | 'stepEnded' | 'requestE
 type Errors = ScenarioResult['errors'];
 type Totals = ScenarioResult['totals'];
 
-type Cell = { -readonly [K in keyof Measured]: Measured[K] };
+type Cell = { -readonly [K in keyof Measured]: Measured[K] } & { readonly offer: Offer | undefined };
 
 /** The operations of one load that have the same name and outcome: a cell for each phase, in the order of PHASES. */
 type Group = (Cell | undefined)[];
@@ -77,6 +77,8 @@ export class Recorder {
   readonly #names: NameLimit;
   readonly #times: LoadTimes | undefined;
   readonly #createTally: CreateTally;
+  /** The offers of the loads that have a constant rate. */
+  readonly #offers = new Map<string, Offer>();
   readonly #flow: FlowRecorder;
   readonly #outcomes: Record<Outcome, number> = { ok: 0, fail: 0, info: 0 };
   #scheduled = 0;
@@ -261,6 +263,8 @@ export class Recorder {
     const serviceUs = (atMs - sentMs) * 1_000;
     cell.count++;
     cell.ends.add(atMs);
+    // A failure between iterations is recorded as an operation without a duration. The schedule has not offered it.
+    if (atMs > scheduledMs) cell.offer?.ends.add(atMs);
     this.#times?.spanOf(load)?.operationEnded(atMs, outcome === 'ok');
     cell.responseTime.record(responseUs);
     cell.serviceTime.record(serviceUs);
@@ -297,7 +301,15 @@ export class Recorder {
 
   #createCell({ load, operation, outcome }: Ended, phase: Phase): Cell {
     const times = { responseTime: new LatencyHistogram(), serviceTime: new LatencyHistogram(), firstByte: undefined };
-    return { load, operation, outcome, phase, count: 0, ends: this.#createTally(load), isRequest: false, ...times };
+    const offer = this.#findOffer(load);
+    const ends = new Tally(this.#phaseAt, this.#times?.spanOf(load), offer);
+    return { load, operation, outcome, phase, count: 0, ends, offer, isRequest: false, ...times };
+  }
+
+  #findOffer(load: string): Offer | undefined {
+    const perMs = this.#times?.spanOf(load)?.offeredPerMs;
+    if (perMs === undefined) return undefined;
+    return this.#offers.getOrInsertComputed(load, () => new Offer(load, perMs, this.#createTally(load)));
   }
 
   #withLimitedName(event: Ended): Ended {
