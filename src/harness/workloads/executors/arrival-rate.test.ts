@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { deafServer, fakeServer, ramp, scenarioOf } from '../../load/users/testing/fake-server.ts';
+import { timesOf } from '../../load/statistics/figures/operation-figures.ts';
+import { runLoads } from '../../load/users/run-loads.ts';
+import type { Invoke } from '../driver.ts';
+import type { LoadEvent } from '../operation.ts';
+import { arrivals, deafServer, fakeServer, ramp, recorderOf, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import { run } from '../../load/users/testing/virtual-run.ts';
 
 describe('ramping arrivals', () => {
@@ -51,6 +56,57 @@ describe('a generator that is 200 arrivals late', () => {
     const { report } = await run(new VirtualClock(), scenario, deafServer, { originMs: -200 });
     expect(report.loads).toMatchObject([{ started: 1_000, dropped: 0, virtualUsers: 1_000 }]);
   });
+});
+
+function mostInFlight(events: readonly LoadEvent[]): number {
+  let inFlight = 0;
+  let most = 0;
+  for (const { type } of events) most = Math.max(most, (inFlight += type === 'invoke' ? 1 : -1));
+  return most;
+}
+
+describe('a load with many preallocated users', () => {
+  const scenario = scenarioOf({ a: arrivals(2_000, '2s', { preAllocatedVUs: 2_000, maxVUs: 2_000 }) });
+
+  test('catches up on 1,000 arrivals with few of them, if the system is fast', async () => {
+    const { report, events } = await run(new VirtualClock(), scenario, () => Promise.resolve({ outcome: 'ok' }), {
+      originMs: -500,
+    });
+    expect(report.loads).toMatchObject([{ started: 4_000, dropped: 0 }]);
+    expect(mostInFlight(events)).toBeLessThan(50);
+  });
+
+  test.each([2, 50, 400])('starts every arrival on time if the system takes %i ms', async (delayMs) => {
+    const clock = new VirtualClock();
+    const { recorder, events } = await run(clock, scenario, fakeServer(clock, delayMs));
+    expect(recorder.lag.max).toBeLessThanOrEqual(1);
+    expect(mostInFlight(events)).toBeGreaterThanOrEqual(2 * delayMs);
+  });
+});
+
+test('a generator that is too late for its users drops the oldest arrivals', async () => {
+  const scenario = scenarioOf({ a: arrivals(1_000, '4s', { preAllocatedVUs: 100, maxVUs: 100 }) });
+  const clock = new VirtualClock();
+  const recorder = recorderOf(scenario);
+  const invoke: Invoke = () => Promise.resolve({ outcome: 'ok' });
+  const running = runLoads({ scenario, clock, random: new Random(1), invoke, recorder, originMs: -2_990 });
+  await clock.advanceAsync(1_000);
+  await running;
+  const [first, second, third, fourth] = recorder.timeline().map(({ dropped }) => dropped);
+  expect(first).toBeGreaterThan(800);
+  expect(second).toBeGreaterThan(800);
+  expect([third, fourth]).toEqual([0, 0]);
+});
+
+// Of the arrivals of 2 s, a fifth are due while the server stalls for 400 ms. Their waits are spread evenly from 0 to 400 ms.
+test.for([100, 20_000])('a stall has the right percentiles at %i requests a second', { tags: 'heavy' }, async (rate) => {
+  const clock = new VirtualClock();
+  const scenario = scenarioOf({ a: arrivals(rate, '2s', { preAllocatedVUs: 10_000 }) });
+  const { recorder, report } = await run(clock, scenario, fakeServer(clock, 1, 1_000, 1_400));
+  expect(report.loads).toMatchObject([{ started: 2 * rate, dropped: 0 }]);
+  const times = timesOf(recorder, {}, 'responseTime');
+  for (const [percentile, ms] of Object.entries({ 50: 1, 90: 201, 95: 301, 99: 381, 100: 401 }))
+    expect(times.nearestRank(Number(percentile)) / 1_000 / ms, `p${percentile}`).toBeCloseTo(1, 2);
 });
 
 test.for([

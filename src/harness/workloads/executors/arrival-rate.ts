@@ -70,13 +70,20 @@ export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
  * which many arrivals become due. With a lower limit, that generator would never catch up.
  */
 const MAX_DUE_PER_TURN = 1_024;
-/**
- * Maximum users to add in one turn of the event loop. A late generator must first read the responses that have arrived, which
- * frees users. A new user may open a connection, which takes longer than an iteration and so makes the generator later still.
- */
-const MAX_NEW_USERS_PER_TURN = 4;
+/** Number of preallocated users that may be busy at once from the start. So many keep a fast server and a generator busy. */
+const FIRST_CONCURRENCY = 32;
+/** Maximum growth of the concurrency in one turn of the event loop. */
+const GROWTH_PER_TURN = 4;
+/** A late generator may keep an arrival waiting for at least this long, however few users the load has. */
+const MIN_PATIENCE_MS = 1_000;
 
-/** Starts operations on schedule. Each arrival takes a free user, or a new one up to `maxVUs`. */
+/**
+ * Starts operations on schedule. Each arrival takes a free user, or a new one up to `maxVUs`.
+ *
+ * A generator that is 20 ms late at 20,000 a second has 400 overdue arrivals. Starting all at once would open 400 connections,
+ * which makes it later still, and burdens a server that was never slow. So more users than ever before become busy only after a
+ * turn of the event loop in which no operation has ended. Then the generator is waiting for the system, and not the reverse.
+ */
 export class ArrivalRate implements Executor {
   readonly #load: ArrivalData & LoadData;
   readonly #arrivals: Arrivals;
@@ -88,6 +95,14 @@ export class ArrivalRate implements Executor {
   /** The next thing to wait for: an arrival or, after the last arrival, the end of the load. */
   #next: { readonly kind: 'arrival' | 'end'; readonly atMs: number };
   #running = true;
+  /** Number of users that may be busy at once. It never falls. */
+  #concurrency: number;
+  #wasFreedInTurn = false;
+  /**
+   * An arrival that a late generator has kept waiting for longer is dropped, so that an overloaded generator ends on time. By then,
+   * the overdue arrivals would occupy all of `maxVUs`.
+   */
+  readonly #patienceMs: number;
 
   constructor(load: ArrivalData & LoadData, profile: RateProfile, context: ExecutorContext) {
     this.#load = load;
@@ -95,6 +110,9 @@ export class ArrivalRate implements Executor {
     this.#context = context;
     this.#pacer = new Pacer(context.clock, context.setAlarm, () => this.#issueDue());
     this.#next = this.#takeNext();
+    this.#concurrency = Math.min(load.preAllocatedVUs, FIRST_CONCURRENCY);
+    const meanGapMs = (load.durationMs * context.share.of) / profile.expectedArrivals;
+    this.#patienceMs = Math.max(MIN_PATIENCE_MS, load.maxVUs * meanGapMs);
   }
 
   start(): void {
@@ -110,7 +128,9 @@ export class ArrivalRate implements Executor {
   }
 
   freed(user: User): void {
-    if (this.#load.retries === undefined || !this.#retry(user, this.#load.retries)) this.#free.push(user);
+    if (this.#load.retries !== undefined && this.#retry(user, this.#load.retries)) return;
+    this.#free.push(user);
+    this.#wasFreedInTurn = true;
   }
 
   /** Returns whether the user has begun another operation. */
@@ -127,27 +147,35 @@ export class ArrivalRate implements Executor {
 
   #issueDue(): void {
     const dueMs = this.#context.elapsedMs() + DUE_TOLERANCE_MS;
-    const { users } = this.#context;
-    const userLimit = users.count + MAX_NEW_USERS_PER_TURN;
+    const mayGrow = !this.#wasFreedInTurn;
+    const maxBusy = this.#concurrency + (mayGrow ? GROWTH_PER_TURN : 0);
+    this.#wasFreedInTurn = false;
     for (let begun = 0; begun < MAX_DUE_PER_TURN && this.#running && this.#next.atMs <= dueMs; begun++) {
-      if (this.#next.kind === 'end') {
+      const { kind, atMs } = this.#next;
+      if (kind === 'end') {
         this.stop();
         return;
       }
-      if (users.count === userLimit) break;
-      this.#issue(this.#next.atMs);
+      const hasUser = this.#busy < this.#load.maxVUs;
+      const isHeld = hasUser && this.#busy >= maxBusy;
+      if (isHeld && (mayGrow || dueMs - atMs <= this.#patienceMs)) break;
+      this.#issue(atMs, hasUser && !isHeld);
       this.#next = this.#takeNext();
     }
+    this.#concurrency = Math.max(this.#concurrency, this.#busy);
     if (this.#running) this.#wait();
   }
 
-  #issue(atMs: number): void {
+  get #busy(): number {
+    return this.#context.users.count - this.#free.length;
+  }
+
+  #issue(atMs: number, canStart: boolean): void {
     const { users, waitMs } = this.#context;
     if (waitMs !== undefined && waitMs(atMs) > 0) return;
     this.#context.scheduled(atMs);
-    const user = this.#free.pop() ?? (users.count < this.#load.maxVUs ? users.allocate() : undefined);
-    if (user === undefined) this.#context.dropped(atMs);
-    else users.begin(user, atMs);
+    if (canStart) users.begin(this.#free.pop() ?? users.allocate(), atMs);
+    else this.#context.dropped(atMs);
   }
 
   #takeNext() {
