@@ -170,13 +170,18 @@ export function hideLoadSecrets(text: string): string {
 /** A request that is sent again and again passes the same list to `hideSecrets` for each of its failures. */
 const spellingsOfLists = new WeakMap<readonly string[], Spellings>();
 
+function findSpellings(list: readonly string[]): Spellings {
+  let found = spellingsOfLists.get(list);
+  if (found === undefined) spellingsOfLists.set(list, (found = new Spellings(list)));
+  return found;
+}
+
 /**
  * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the end of the text.
  * @param more secrets of this text alone, such as those of the request to which it is the response. The list must not change
  */
 export function hideSecrets(text: string, more: readonly string[] = []): string {
-  const withoutMore =
-    more.length === 0 ? text : spellingsOfLists.getOrInsertComputed(more, () => new Spellings(more)).hideIn(text);
+  const withoutMore = more.length === 0 ? text : findSpellings(more).hideIn(text);
   const withoutKnown = hideLoadSecrets(spellings.hideIn(withoutMore));
   return NAMED.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutKnown);
 }

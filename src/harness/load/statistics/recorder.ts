@@ -309,7 +309,8 @@ export class Recorder {
   #findOffer(load: string): Offer | undefined {
     const perMs = this.#times?.spanOf(load)?.offeredPerMs;
     if (perMs === undefined) return undefined;
-    return this.#offers.getOrInsertComputed(load, () => new Offer(load, perMs, this.#createTally(load)));
+    if (!this.#offers.has(load)) this.#offers.set(load, new Offer(load, perMs, this.#createTally(load)));
+    return this.#offers.get(load);
   }
 
   #withLimitedName(event: Ended): Ended {
