@@ -126,9 +126,11 @@ export function withHeaders(
   earlier: Readonly<Record<string, string>>,
   later: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const replaced = new Set(Object.keys(later).map((name) => name.toLowerCase()));
-  const kept = Object.entries(earlier).filter(([name]) => !replaced.has(name.toLowerCase()));
-  return { ...Object.fromEntries(kept), ...later };
+  // This runs for each request that a function makes, so it makes no list of entries and no set.
+  const replaced = Object.keys(later).map((name) => name.toLowerCase());
+  const all: Record<string, string> = {};
+  for (const name of Object.keys(earlier)) if (!replaced.includes(name.toLowerCase())) all[name] = earlier[name] as string;
+  return Object.assign(all, later);
 }
 
 function asData(content: HttpBody['content']): ValidHttp['body'] {

@@ -160,7 +160,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
   const unknown = Object.keys(made).find((key) => !(PARTS as readonly string[]).includes(key));
   if (unknown !== undefined) throw new TypeError(`request() returned '${unknown}', but a request has only ${PARTS.join(', ')}`);
   // Copy the value, because a row of a CSV file throws for the parts that it lacks.
-  const { path, headers, body: given, ...rest }: HttpRequest = { ...made };
+  const { path, headers, body: given, method: chosen }: HttpRequest = { ...made };
   const body = given === undefined ? undefined : httpBodyOf(given);
   if (given !== undefined && body === undefined)
     throw new TypeError('the body that request() returned is neither text, bytes, a stream, a form nor JSON');
@@ -169,8 +169,9 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
       `the path that request() returned must begin with '/', not '${typeof path === 'string' ? shownUrl(path) : typeof path}'`,
     );
   if (path !== undefined) rememberPathTokens(path);
-  const { method = body !== undefined && workload.body === undefined && workload.method === 'GET' ? 'POST' : workload.method } =
-    rest;
+  const impliesPost = body !== undefined && workload.body === undefined && workload.method === 'GET';
+  const usual = impliesPost ? 'POST' : workload.method;
+  const method = chosen === undefined ? usual : chosen;
   if (!isMethod(method)) throw new TypeError(`the method that request() returned must be one such as GET or PUT, not ${method}`);
   // Set the length if it is known. Otherwise a stream is sent with chunked encoding, which WSGI servers and others do not read.
   const length = body?.length === undefined ? undefined : { 'content-length': String(body.length) };
