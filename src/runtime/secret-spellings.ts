@@ -1,7 +1,5 @@
 // Finds secrets in a text, in each encoding in which a program may repeat them.
 
-import { MIN_SEARCH_LENGTH, TextSearch } from './text-search.ts';
-
 export const HIDDEN = '***';
 
 /** Secrets shorter than this are hidden only as whole words. Longer ones are found by this many of their first characters. */
@@ -9,18 +7,62 @@ const LONG = 8;
 /** Up to this many spellings, a search for each is faster than an index. */
 const MAX_UNINDEXED = 32;
 
-interface Index {
-  readonly search: TextSearch;
-  /** The positions in the list of spellings, by their first characters. */
-  readonly byStart: ReadonlyMap<string, readonly number[]>;
-  /** The positions of spellings that are too short for `search`. */
-  readonly short: readonly number[];
+/** An index knows spellings by this many of their first characters, of which the low bytes fill one integer. */
+const KEY_LENGTH = 4;
+/** A few thousand spellings leave most of so many slots empty. */
+const SLOT_BITS = 16;
+
+/** Finds the spellings that may be in a text. Unlike `TextSearch`, it allocates nothing for a text without any. */
+class SpellingIndex {
+  /** 1 in the slot of each spelling's key. */
+  readonly #slots = new Uint8Array(2 ** SLOT_BITS);
+  /** The positions in the list of spellings, by their first `LONG` characters. */
+  readonly #byStart: ReadonlyMap<string, readonly number[]>;
+  /** The positions of the spellings that are shorter than a key. */
+  readonly #short: readonly number[];
+
+  constructor(spellings: readonly string[]) {
+    const positions = [...spellings.keys()];
+    this.#byStart = Map.groupBy(positions, (at) => (spellings[at] as string).slice(0, LONG));
+    this.#short = positions.filter((at) => (spellings[at] as string).length < KEY_LENGTH);
+    for (const start of this.#byStart.keys()) {
+      let key = 0;
+      for (let at = 0; at < KEY_LENGTH; at++) key = extendKey(key, start, at);
+      this.#slots[slotOf(key)] = 1;
+    }
+  }
+
+  /** Returns the positions of the spellings whose first characters are in the text, in ascending order. */
+  findIn(text: string): readonly number[] {
+    let found: Set<readonly number[]> | undefined;
+    let key = 0;
+    for (let end = 0; end < text.length; end++) {
+      key = extendKey(key, text, end);
+      const start = end + 1 - KEY_LENGTH;
+      if (start < 0 || this.#slots[slotOf(key)] === 0) continue;
+      for (let length = KEY_LENGTH; length <= LONG; length++) {
+        const positions = this.#byStart.get(text.slice(start, start + length));
+        if (positions !== undefined) (found ??= new Set([this.#short])).add(positions);
+      }
+    }
+    return found === undefined ? this.#short : [...found].flat().sort((a, b) => a - b);
+  }
+}
+
+/** Returns the key of the characters that end at `at`, given the key of those that end just before. */
+function extendKey(key: number, text: string, at: number): number {
+  return (key << 8) | (text.charCodeAt(at) & 255);
+}
+
+/** Fibonacci hashing (Knuth, The Art of Computer Programming, section 6.4). */
+function slotOf(key: number): number {
+  return Math.imul(key, 0x9e3779b1) >>> (32 - SLOT_BITS);
 }
 
 /** The spellings of some secrets. The time to hide them in a text hardly depends on their number. */
 export class Spellings {
   readonly #all: readonly string[];
-  #index: Index | undefined;
+  #index: SpellingIndex | undefined;
   #wasUsed = false;
 
   constructor(secrets: Iterable<string>) {
@@ -36,20 +78,9 @@ export class Spellings {
 
   /** Returns the spellings whose first characters are in the text, longest first. */
   #findCandidates(text: string): string[] {
-    const { search, byStart, short } = (this.#index ??= createIndex(this.#all));
-    const positions = [...short];
-    for (const start of search.findIn(text).keys()) positions.push(...(byStart.get(start) as readonly number[]));
-    return positions.sort((a, b) => a - b).map((at) => this.#all[at] as string);
+    this.#index ??= new SpellingIndex(this.#all);
+    return this.#index.findIn(text).map((at) => this.#all[at] as string);
   }
-}
-
-function createIndex(spellings: readonly string[]): Index {
-  const startAt = (at: number): string => (spellings[at] as string).slice(0, LONG);
-  const { short = [], long = [] } = Object.groupBy(spellings.keys(), (at) =>
-    startAt(at).length < MIN_SEARCH_LENGTH ? 'short' : 'long',
-  );
-  const byStart = Map.groupBy(long, startAt);
-  return { search: new TextSearch(byStart.keys()), byStart, short };
 }
 
 /** Hides one spelling, also if it is cut off at the end of the text. */

@@ -22,7 +22,8 @@ const NAMED = [
   // A long value in a URL's query. Access logs and labels may repeat the URLs that a user's function requested.
   /([?&][\w.%[\]-]{1,60}=)[^\s&#"'<>\\]{8,}/g,
   /(\b(?:cookie|authorization|x-api-key)["']?: ?["']?)[^\r\n"']{8,}/gi,
-  /(\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
+  // The login of a URL. A search that began with the scheme would try every word.
+  /(:\/\/)(?<=\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
   /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
   new RegExp(String.raw`(${UNQUOTED_CREDENTIAL}=)(?!>|b?\\?["'])[^\s&;,"'<>]+`, 'gi'),
   // A quoted value, as in JSON and as Node, Python and Ruby print objects: "token":"a", token: 'a', token='a', 'token' => 'a'.
@@ -183,5 +184,6 @@ function findSpellings(list: readonly string[]): Spellings {
 export function hideSecrets(text: string, more: readonly string[] = []): string {
   const withoutMore = more.length === 0 ? text : findSpellings(more).hideIn(text);
   const withoutKnown = hideLoadSecrets(spellings.hideIn(withoutMore));
-  return NAMED.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutKnown);
+  // Most texts have no match, and `search` finds that out in half the time of `replace`.
+  return NAMED.reduce((rest, pattern) => (rest.search(pattern) < 0 ? rest : rest.replace(pattern, `$1${HIDDEN}`)), withoutKnown);
 }
