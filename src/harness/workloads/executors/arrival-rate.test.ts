@@ -90,7 +90,7 @@ test('a generator that is too late for its users drops the oldest arrivals', asy
   const recorder = recorderOf(scenario);
   const invoke: Invoke = () => Promise.resolve({ outcome: 'ok' });
   const running = runLoads({ scenario, clock, random: new Random(1), invoke, recorder, originMs: -2_990 });
-  await clock.advanceAsync(1_000);
+  await clock.advanceAsync(2_000);
   await running;
   const [first, second, third, fourth] = recorder.timeline().map(({ dropped }) => dropped);
   expect(first).toBeGreaterThan(800);
