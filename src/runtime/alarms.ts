@@ -21,9 +21,6 @@ export function timersOf(clock: Clock): SetAlarm {
   };
 }
 
-/** Alarms that are due closer together than this fire together, which saves CPU time. */
-const SHORTEST_WAIT_MS = 0.1;
-
 interface Alarm {
   readonly dueMs: number;
   readonly callback: () => void;
@@ -32,21 +29,24 @@ interface Alarm {
 export class Alarms {
   readonly #worker: Worker;
   readonly #memory: AlarmMemory;
+  readonly #shortestWaitMs: number;
   readonly #offsetMs = sharedTimeOffsetMs();
   /** There is one alarm for each load. A Set would leave garbage in the old generation, for the reason that InFlight gives. */
   #alarms: Alarm[] = [];
   #isWaiting = false;
 
-  private constructor(worker: Worker, memory: AlarmMemory) {
+  private constructor(worker: Worker, memory: AlarmMemory, shortestWaitMs: number) {
     this.#worker = worker;
+    this.#shortestWaitMs = shortestWaitMs;
     this.#memory = memory;
   }
 
   /**
    * Starts the thread that sleeps until alarms are due, which takes about 30 ms. The thread keeps the process alive until
    * `close`.
+   * @param shortestWaitMs alarms that are due closer together than this fire together, which saves CPU time
    */
-  static async start(): Promise<Alarms> {
+  static async start(shortestWaitMs = 0): Promise<Alarms> {
     const memory = alarmMemory();
     const worker = new Worker(sourceUrl('runtime/alarm-thread.ts'), {
       workerData: memory,
@@ -56,7 +56,7 @@ export class Alarms {
       worker.once('message', () => resolve());
       worker.once('error', reject);
     });
-    return new Alarms(worker, memory);
+    return new Alarms(worker, memory, shortestWaitMs);
   }
 
   /** Sets an alarm. `dueMs` is a time on `systemClock`. */
@@ -77,7 +77,7 @@ export class Alarms {
     for (const { dueMs } of this.#alarms) if (dueMs < nextMs) nextMs = dueMs;
     const { counts, due } = this.#memory;
     const fired = Atomics.load(counts, FIRED);
-    due[0] = Math.max(nextMs, systemClock.now() + SHORTEST_WAIT_MS) + this.#offsetMs;
+    due[0] = Math.max(nextMs, systemClock.now() + this.#shortestWaitMs) + this.#offsetMs;
     Atomics.add(counts, ASKED, 1);
     Atomics.notify(counts, ASKED);
     if (this.#isWaiting) return;

@@ -18,7 +18,6 @@ import { DistributedMetrics } from '../../../telemetry/metrics.ts';
 import { sendContext } from '../../../telemetry/sent-context.ts';
 import { watchTracing } from '../../../telemetry/trace-metrics.ts';
 import type { PreparedUsers } from '../../k6/valid-script.ts';
-import { executorOf } from '../../workloads/executors/registry.ts';
 import { type Slices, waitForSlice } from '../../workloads/executors/slices.ts';
 import { runLoads } from '../users/run-loads.ts';
 import { HistorySink } from '../users/history-sink.ts';
@@ -40,6 +39,7 @@ import { TagFilters } from '../statistics/tags/tag-filters.ts';
 import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { followMovedPorts } from './moved-ports.ts';
+import { choosePace } from './pace.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
 import { SingleOperations } from './single-operations.ts';
@@ -169,8 +169,14 @@ class GeneratorHost {
       setup: links.setup,
     });
     const history = await HistorySink.open(folder, scenario, seed, systemClock, historyPart);
-    const isOpen = Object.values(scenario.loads).some((load) => executorOf(load).demand(load).ratePerSecond !== undefined);
-    const alarms = isOpen ? await Alarms.start() : undefined;
+    const pace = choosePace(scenario, share);
+    const alarms = pace && (await Alarms.start(pace.shortestWaitMs));
+    // A survey measures no speed, and a boundary would refuse the rehearsal's connections.
+    if (alarms !== undefined && pace?.needsRehearsal === true && single === undefined && boundary === undefined) {
+      const { rehearse } = await import('./rehearsal.ts');
+      setPretenuring(false);
+      await rehearse({ setAlarm: alarms.set, tracer });
+    }
     const host = new GeneratorHost(data, post, random, connect, connected, history, metrics, tracing, alarms, links);
     host.#batchLater();
     await host.#sendMetrics();

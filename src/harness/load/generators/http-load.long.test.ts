@@ -104,6 +104,27 @@ describe('a server that takes 50 ms', () => {
   });
 });
 
+test('a fast load rehearses without a request to its server, and a freeze of 400 ms shows in its percentiles', async () => {
+  const server = await startServer(0);
+  const load = arrivals(20_000, '2s', { workload: http, preAllocatedVUs: 1_000, maxVUs: 40_000 });
+  const frozen = { fromMs: 0, toMs: 0 };
+  const { totals, percentile } = await generate(server.address, { a: load }, { operationTimeout: '60s' }, (_, originMs) => {
+    let cancel = systemClock.schedule(1_000, () => {
+      server.process.kill('SIGSTOP');
+      frozen.fromMs = systemClock.now() - originMs;
+      cancel = systemClock.schedule(400, () => {
+        frozen.toMs = systemClock.now() - originMs;
+        server.process.kill('SIGCONT');
+      });
+    });
+    return () => cancel();
+  });
+  expect(totals).toMatchObject({ scheduled: 40_000, ok: (await server.measured()).count, dropped: 0 });
+  // The slowest 1 % are 400 requests, and as many were due in the first 20 ms of the freeze. A slow machine only adds to their time.
+  expect(percentile(99, 'responseTime', 'a')).toBeGreaterThan(frozen.toMs - frozen.fromMs - 25);
+  expect(percentile(90, 'responseTime', 'a')).toBeGreaterThan(frozen.toMs - frozen.fromMs - 205);
+});
+
 test('a server that is frozen for 2 s of 10: the response times show it, and autocannon does not', async () => {
   const server = await startServer(5);
   const autocannon: Load = { executor: 'autocannon', connections: 2, duration: '10s', workload: http };

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { timersOf } from '../../../runtime/alarms.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { rehearse } from './rehearsal.ts';
+
+const countServers = (): number => process.getActiveResourcesInfo().filter((kind) => kind === 'TCPServerWrap').length;
+
+test('a rehearsal gets responses from its own server, and closes that server', async () => {
+  const before = countServers();
+  expect(await rehearse({ setAlarm: timersOf(systemClock), tracer: undefined })).toBeGreaterThan(0);
+  await expect.poll(countServers).toBe(before);
+});
