@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { findHighestRate } from './commands.ts';
 import { ofGhz, ofH2load } from './grpc-peers.ts';
-import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
+import { ofAutocannon, ofOha, ofVegeta, ofWrk } from './peers.ts';
 import { estimateRatio, goalRows } from './ratios.ts';
-import { lowerMedianOf, peersSchema, type PeersResult, peersText, partRows } from './result.ts';
+import { type Contest, describeCounts, lowerMedianOf, peersSchema, type PeersResult, peersText, partRows } from './result.ts';
 import { limitOf, withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 import { readTimeOutput } from './start.ts';
@@ -102,22 +103,25 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
 });
 
-test.each(['generators', 'stores'])('the part on %s in docs/performance.md is made from the result that it names', (subject) => {
-  const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
-  const page = read('docs/performance.md');
-  const part = page.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
-  const [file = 'no result'] = /bench\/peers\/results\/\w+\.json/.exec(part) ?? [];
-  const result = peersSchema.parse(JSON.parse(read(file)));
-  expect(withResult(page.replace(part, ''), result, file)).toBe(page);
-  expect(part + read('docs/performance.svg')).not.toMatch(/NaN|undefined/);
-  if (subject === 'stores') expect(read('docs/performance.svg')).toBe(speedPlot(result));
-});
+test.each(['generators', 'clients', 'stores'])(
+  'the part on %s in docs/performance.md is made from the result that it names',
+  (subject) => {
+    const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+    const page = read('docs/performance.md');
+    const part = page.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
+    const [file = 'no result'] = /bench\/peers\/results\/\w+\.json/.exec(part) ?? [];
+    const result = peersSchema.parse(JSON.parse(read(file)));
+    expect(withResult(page.replace(part, ''), result, file)).toBe(page);
+    expect(part + read('docs/performance.svg')).not.toMatch(/NaN|undefined/);
+    if (subject === 'stores') expect(read('docs/performance.svg')).toBe(speedPlot(result));
+  },
+);
 
 test.each([
-  [1.2, 12, /^x1.20 \(1.1\d – 1.2\d\) at least 0.9 reached$/],
+  [1.2, 12, /^x1.20 \(1.1\d – 1.2\d\) at least 0.95 reached$/],
   [0.7, 12, /^x0.70 .* missed$/],
-  [0.9, 12, /undecided$/],
-  [0.9, 5, /^x0.9\d at least 0.9 undecided$/],
+  [0.95, 12, /undecided$/],
+  [0.95, 5, /^x0.9\d at least 0.95 undecided$/],
 ])('a ratio of %d in %i rounds is judged although the machine drifts by a factor of two', (ratio, rounds, expected) => {
   const speeds = Array.from({ length: rounds }, (_, round) => 50_000 * (1 + round / 11));
   const peers = [
@@ -160,4 +164,30 @@ test('the bytes to disk of each store are printed, and written into the page', (
   expect(peersText(result)).toMatch(/bytes to disk.*\n.*windtunnel.* 12(\.0)? ?KiB\s*\n.*etcd.* 20(\.0)? ?KiB/);
   const page = withResult('<!-- stores -->\n<!-- /stores -->', result, 'result.json');
   expect(page).toMatch(/\| writes, 1 client \| 12(\.0)? ?KiB \| 20(\.0)? ?KiB \|/);
+});
+
+test('oha counts seconds, and only its successes make its rate', () => {
+  const output = {
+    summary: { total: 2, successRate: 1, requestsPerSec: 525 },
+    latencyPercentiles: { p50: 0.000_25, p99: 0.002 },
+    statusCodeDistribution: { 200: 1_000 },
+  };
+  expect(ofOha(JSON.stringify(output))).toEqual({ perSecond: 500, p50Ms: 0.25, p99Ms: 2 });
+});
+
+test('the highest rate is one that was held: without a drop, and on time', async () => {
+  expect(await findHighestRate(100, async (rate) => ({ perSecond: Math.min(rate, 83) }))).toBe(80);
+  expect(await findHighestRate(100, async (rate) => ({ perSecond: rate, dropped: rate > 55 ? 1 : 0 }))).toBe(50);
+  expect(await findHighestRate(100, async () => ({ perSecond: 1 }))).toBe(0);
+});
+
+test("a count that differs from the server's is named", () => {
+  const peers = [
+    { peer: 'windtunnel', rounds: [800, 799].map((served) => ({ perSecond: 100, requests: 800, served, connections: 7 })) },
+    { peer: 'oha', rounds: [{ perSecond: 100, served: 800 }] },
+  ];
+  const contests: Contest[] = [{ server: 'nginx', loop: 'constant', n: 100, peers }];
+  expect(describeCounts(contests)).toBe(
+    'nginx counted as many requests as Windtunnel in 1 of 2 measurements. In a whole run at 100/s, windtunnel, Windtunnel counted 800 and nginx 799.',
+  );
 });

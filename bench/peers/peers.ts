@@ -131,6 +131,7 @@ export function ofWindtunnel(scenario: ScenarioResult | undefined): Measurement 
   const problems = [...new Set([...scenario.invalid, ...(scenario.lateness ?? [])])];
   return {
     perSecond: scenario.loads?.[0]?.okPerSecond ?? 0,
+    requests: scenario.totals.started,
     ...(serviceTime.p50 !== undefined && { p50Ms: serviceTime.p50 }),
     ...(serviceTime.p99 !== undefined && { p99Ms: serviceTime.p99 }),
     ...(responseTime.p50 !== undefined && { responseP50Ms: responseTime.p50 }),
@@ -223,9 +224,37 @@ export function ofVegeta(output: string): Measurement {
   };
 }
 
+export const OHA_FLAGS = ['--no-tui', '--output-format', 'json'];
+
+const oha: Peer = {
+  name: 'oha',
+  version: async () => /oha (\S+)/.exec(await printed('oha', ['--version'], 1))?.[1] ?? '',
+  async measure({ url, loop, n, warmUpSeconds, seconds }) {
+    const load = loop === 'closed' ? ['-c', String(n)] : ['-q', String(n), '--latency-correction'];
+    const run = (duration: number) => printed('oha', [...OHA_FLAGS, ...load, '-z', `${duration}s`, url], duration);
+    await run(warmUpSeconds);
+    return ofOha(await run(seconds));
+  },
+};
+
+export function ofOha(output: string): Measurement {
+  const { summary, latencyPercentiles, statusCodeDistribution } = JSON.parse(output) as {
+    readonly summary: { readonly total: number; readonly successRate: number };
+    readonly latencyPercentiles: Readonly<Record<'p50' | 'p99', number>>;
+    readonly statusCodeDistribution: Readonly<Record<string, number>>;
+  };
+  return {
+    // Its `requestsPerSec` includes the requests that the end of the run has cut off.
+    perSecond: (statusCodeDistribution['200'] ?? 0) / summary.total,
+    p50Ms: latencyPercentiles.p50 * 1_000,
+    p99Ms: latencyPercentiles.p99 * 1_000,
+    ...(summary.successRate < 1 && { problem: `only ${summary.successRate * 100} % succeeded` }),
+  };
+}
+
 export function isInstalled({ name }: Pick<Peer, 'name'>): boolean {
   return findProgram(name, widened(process.env['PATH']), ROOT) !== undefined;
 }
 
 /** Some are not npm packages, and may be missing. */
-export const PEERS: readonly Peer[] = [windtunnel, flow, undici, autocannon, ...[wrk, vegeta].filter(isInstalled)];
+export const PEERS: readonly Peer[] = [windtunnel, flow, undici, autocannon, ...[wrk, oha, vegeta].filter(isInstalled)];

@@ -14,14 +14,14 @@ export interface Ratio {
 }
 
 type Measurement = Readonly<
-  Partial<Record<'perSecond' | 'p99Ms' | 'responseP99Ms' | 'processorUs' | 'memoryBytes', number | undefined>>
+  Partial<Record<'perSecond' | 'p99Ms' | 'responseP99Ms' | 'processorUs' | 'memoryBytes' | 'connections', number | undefined>>
 >;
 type Figure = readonly [peer: string, field: keyof Measurement];
 
 /** The rounds of several generators with the same load. */
 interface Contest {
   readonly server?: string | undefined;
-  readonly loop: 'closed' | 'open' | 'once' | 'parts';
+  readonly loop: 'closed' | 'open' | 'once' | 'parts' | 'constant' | 'highest' | 'requests';
   readonly n: number;
   readonly peers: readonly { readonly peer: string; readonly rounds: readonly Measurement[] }[];
 }
@@ -62,14 +62,55 @@ const startGoal = (title: string, field: keyof Measurement, most: number): Goal 
   bound: ['at most', most],
 });
 
+/** The outcomes whose CPU time is compared. */
+export const REQUEST_KINDS = ['a success', 'status 500', 'refused', 'timed out'] as const;
+
+const nginxGoal = (title: string, loop: Goal['loop'], ours: Figure, theirs: Figure, ...bound: Goal['bound']): Goal => ({
+  title,
+  server: 'nginx',
+  loop,
+  ours,
+  theirs,
+  bound,
+});
+
+const costGoal = (title: string, ours: string, theirs: string, most: number): Goal =>
+  nginxGoal(title, 'requests', [ours, 'processorUs'], [theirs, 'processorUs'], 'at most', most);
+
+const FAILURE_GOALS = ['', ', in a flow'].flatMap((where) =>
+  REQUEST_KINDS.slice(1).map((kind) => costGoal(`${kind}${where}: CPU time / a success`, kind + where, `a success${where}`, 1.3)),
+);
+
 const GOALS: readonly Goal[] = [
+  nginxGoal(
+    'CPU time of the whole command, ours / oha',
+    'constant',
+    ['windtunnel', 'processorUs'],
+    ['oha', 'processorUs'],
+    'at most',
+    1,
+  ),
+  nginxGoal('p99, ours / oha', 'constant', ['windtunnel', 'responseP99Ms'], ['oha', 'p99Ms'], 'at most', 1),
+  // oha has 50 connections, and the goal is 100.
+  nginxGoal('connections, ours / oha', 'constant', ['windtunnel', 'connections'], ['oha', 'connections'], 'at most', 2),
+  nginxGoal(
+    'the highest constant rate, ours / oha',
+    'highest',
+    ['windtunnel', 'perSecond'],
+    ['oha', 'perSecond'],
+    'at least',
+    1.2,
+  ),
   p99Goal('', 'windtunnel'),
   p99Goal("a flow's ", 'windtunnel, a flow'),
   rateGoal('plain HTTP, Node server', 'node', 'windtunnel', 'autocannon', 1),
-  rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'wrk', 0.9),
+  rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'wrk', 0.95),
+  rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'autocannon', 2),
   rateGoal('a flow', 'nginx', 'windtunnel, a flow', 'windtunnel', 0.75),
   rateGoal('gRPC, grpc-go', 'go', 'windtunnel', 'ghz', 1.5),
-  startGoal('CPU time', 'processorUs', 2.5),
+  ...FAILURE_GOALS,
+  costGoal('HTTP/2: CPU time, ours / h2load', 'HTTP/2', 'HTTP/2, h2load', 2),
+  startGoal('CPU time', 'processorUs', 1.5),
   startGoal('memory', 'memoryBytes', 1.8),
 ];
 
@@ -108,7 +149,14 @@ export function goalRows(contests: readonly Contest[]): string[][] {
       if (ratio === undefined) return [];
       const ends = ratio.interval?.map((end) => (side === 'at least' ? end >= bound : end <= bound));
       const verdict = ends === undefined || ends[0] !== ends[1] ? 'undecided' : ends[0] === true ? 'reached' : 'missed';
-      return [[loop === 'open' ? `at ${contest.n}/s: ${title}` : title, formatRatio(ratio), `${side} ${bound}`, verdict]];
+      return [
+        [
+          loop === 'open' || loop === 'constant' ? `at ${contest.n}/s: ${title}` : title,
+          formatRatio(ratio),
+          `${side} ${bound}`,
+          verdict,
+        ],
+      ];
     }),
   );
   return [['comparison', 'ratio (95 % interval)', 'goal', 'verdict'], ...rows];

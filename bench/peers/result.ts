@@ -1,7 +1,7 @@
 // The result of a comparison with others: every measurement, and tables for people.
 
 import { z } from 'zod';
-import { formatBytes, formatRate } from '../../src/runtime/numbers.ts';
+import { formatBytes, formatCount, formatRate } from '../../src/runtime/numbers.ts';
 import { table } from '../../src/harness/report/text/layout/text.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { goalRows, rateRatioText } from './ratios.ts';
@@ -30,6 +30,10 @@ const measurement = z.strictObject({
     .strictObject({ nodes: z.number(), generator: z.number(), nodeThread: z.number(), generatorThread: z.number() })
     .optional()
     .describe("Cores in use by all nodes, the generator, the busiest node's main thread, and the generator's; of stores"),
+  requests: z.int().min(0).optional().describe('Requests that Windtunnel says it has sent'),
+  served: z.int().min(0).optional().describe('Requests that the server has counted'),
+  connections: z.int().min(0).optional().describe('Connections that the server has accepted'),
+  dropped: z.int().min(0).optional().describe('Requests that were due, and that Windtunnel has not sent'),
   problem: z.string().optional().describe('Why the numbers must not be used'),
 });
 export type Measurement = z.infer<typeof measurement>;
@@ -47,8 +51,10 @@ const SERVER_NAMES: Readonly<Record<Server, string>> = {
 const contest = z.strictObject({
   server: server.optional().describe('What load generators were compared on; absent for the Node server and for stores'),
   loop: z
-    .enum(['closed', 'open', 'once', 'parts'])
-    .describe("'once' is a whole process that sends one request, and 'parts' builds a flow up from a bare loop"),
+    .enum(['closed', 'open', 'once', 'parts', 'constant', 'highest', 'requests'])
+    .describe(
+      "'once' is a whole process that sends one request, and 'parts' builds a flow up from a bare loop. 'constant' is a whole process at a constant rate, 'highest' the highest such rate for n seconds, and 'requests' the cost of each kind in n requests",
+    ),
   operation: z
     .enum(['write', 'read', 'mixed'])
     .optional()
@@ -97,6 +103,7 @@ export function peersText({ contests, seconds, machine }: PeersResult): string {
     ...(generators.length === 0 ? [] : ['Load generators, on servers that do no work:', '']),
     ...generators.flatMap((each) => [...generatorLines(each), '']),
     ...(goalRows(generators).length > 1 ? [...lines(goalRows(generators), 'lrrl'), ''] : []),
+    ...[describeCounts(generators) ?? []].flat(),
     ...(stores.length === 0
       ? []
       : ['Stores of three nodes, on the same cores as the generator of the load:', '', ...storeLines(stores), '']),
@@ -107,6 +114,9 @@ export function peersText({ contests, seconds, machine }: PeersResult): string {
 /** Names a contest of generators. */
 export function loadOf({ server: on = 'node', loop, n }: Contest): string {
   if (loop === 'once') return 'a whole run with one request';
+  if (loop === 'constant') return `a whole run at ${formatRate(n)}/s`;
+  if (loop === 'highest') return `the highest constant rate, for ${n} s from the start`;
+  if (loop === 'requests') return `one of ${formatCount(n)} requests`;
   return `${SERVER_NAMES[on]}, ${loop === 'closed' ? `closed loop, ${n} at a time` : `open loop, ${formatRate(n)}/s`}`;
 }
 
@@ -118,6 +128,41 @@ export function startRows(each: Contest): string[][] {
     formatBytes(medianIn(each, peer, ({ memoryBytes }) => memoryBytes)),
   ]);
   return [[loadOf(each), 'CPU time', 'peak memory'], ...rows];
+}
+
+/** Returns a heading and rows for a contest of whole commands, and undefined for any other. Rounds with a problem count too. */
+export function commandRows(each: Contest): string[][] | undefined {
+  type Column = readonly [heading: string, figure: (one: Measurement) => number | undefined, format: (value: number) => string];
+  const rate: Column = ['requests/s', ({ perSecond }) => perSecond, formatRate];
+  const cpu: Column = ['CPU time', ({ processorUs }) => processorUs, (us) => formatDuration(us / 1_000)];
+  const p50: Column = ['p50', (one) => one.responseP50Ms ?? one.p50Ms, formatDuration];
+  const p99: Column = ['p99', (one) => one.responseP99Ms ?? one.p99Ms, formatDuration];
+  const connections: Column = ['connections', (one) => one.connections, formatCount];
+  const byLoop: Partial<Record<Contest['loop'], Column[]>> = {
+    constant: [rate, cpu, p50, p99, connections],
+    highest: [rate],
+    requests: [cpu, connections],
+  };
+  const columns = byLoop[each.loop];
+  if (columns === undefined) return undefined;
+  const rows = each.peers.map(({ peer, rounds }) => [
+    peer,
+    ...columns.map(([, figure, format]) => spread(rounds, figure, format)),
+    problems(rounds),
+  ]);
+  return [[loadOf(each), ...columns.map(([heading]) => heading), 'rounds'], ...rows];
+}
+
+/** Says whether the server has counted as many requests as Windtunnel. Undefined if no server counted. */
+export function describeCounts(contests: readonly Contest[]): string | undefined {
+  const runs = contests.flatMap((each) =>
+    each.peers.flatMap(({ peer, rounds }) => rounds.map((one) => ({ ...one, name: `${loadOf(each)}, ${peer}` }))),
+  );
+  const counted = runs.filter(({ requests, served }) => requests !== undefined && served !== undefined);
+  if (counted.length === 0) return undefined;
+  const wrong = counted.filter(({ requests, served }) => requests !== served);
+  const details = wrong.map(({ name, requests, served }) => ` In ${name}, Windtunnel counted ${requests} and nginx ${served}.`);
+  return `nginx counted as many requests as Windtunnel in ${counted.length - wrong.length} of ${counted.length} measurements.${details.join('')}`;
 }
 
 /** Returns a heading, and a row for each part of a flow. Other work only adds CPU time, so the lowest round is nearest to the cost. */
@@ -137,6 +182,8 @@ export function partRows(each: Contest): string[][] {
 function generatorLines(each: Contest): string[] {
   if (each.loop === 'parts') return lines(partRows(each), 'lrrrr');
   if (each.loop === 'once') return lines(startRows(each), 'lrr');
+  const ofCommands = commandRows(each);
+  if (ofCommands !== undefined) return lines(ofCommands, 'lrrrrrr');
   const rows = each.peers.map(({ peer, rounds }) => [
     peer,
     spread(rounds, ({ perSecond }) => perSecond, formatRate),

@@ -5,7 +5,9 @@ import { formatDuration } from '../../src/runtime/duration.ts';
 import { goalRows, rateRatioText } from './ratios.ts';
 import {
   besideEtcd,
+  commandRows,
   type Contest,
+  describeCounts,
   loadOf,
   lowerMedianOf,
   type Measurement,
@@ -36,15 +38,23 @@ export function limitOf({ nodes, generator, nodeThread, generatorThread }: Cores
 export function withResult(page: string, result: PeersResult, file: string): string {
   const { machine, seconds, warmUpSeconds } = result;
   const warmUp = warmUpSeconds === undefined ? '' : ` --warm-up ${warmUpSeconds}`;
-  for (const [subject, partOf] of Object.entries({ generators: generatorsPart, stores: storesPart })) {
-    const contests = result.contests.filter(({ operation }) => (operation === undefined) === (subject === 'generators'));
+  for (const [subject, partOf] of Object.entries({ generators: generatorsPart, clients: generatorsPart, stores: storesPart })) {
+    const contests = result.contests.filter((contest) => subjectOf(contest) === subject);
     if (contests.length === 0) continue;
-    const rates = contests.flatMap(({ loop, operation, n }) => (loop === 'open' && operation === undefined ? [n] : [])).join();
-    const method = `\`npm run bench:peers -- ${subject}${rates && ` --rates ${rates} --rounds ${contests[0]?.peers[0]?.rounds.length}`} --seconds ${seconds}${warmUp} --docs\` wrote this part from \`${file}\`. All programs share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${contests[0]?.peers[0]?.rounds.length} rounds.`;
+    const rates = contests
+      .flatMap(({ loop, operation, n }) => ((loop === 'open' || loop === 'constant') && operation === undefined ? [n] : []))
+      .join();
+    const rounds = subject === 'stores' ? '' : ` --rounds ${contests[0]?.peers[0]?.rounds.length}`;
+    const method = `\`npm run bench:peers -- ${subject}${rates && ` --rates ${rates}`}${rounds} --seconds ${seconds}${warmUp} --docs\` wrote this part from \`${file}\`. All programs share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${contests[0]?.peers[0]?.rounds.length} rounds.`;
     const marked = new RegExp(`(?<=<!-- ${subject} -->\n)[^]*(?=<!-- /${subject} -->)`);
     page = page.replace(marked, () => `${method}\n\n${partOf({ ...result, contests })}`);
   }
   return page;
+}
+
+function subjectOf({ operation, server, loop }: Contest): 'generators' | 'clients' | 'stores' {
+  if (operation !== undefined) return 'stores';
+  return loop === 'once' || (server === 'nginx' && loop !== 'parts') ? 'generators' : 'clients';
 }
 
 /** Has INVALID rounds too: a closed loop that saturates the generator is what is measured here. */
@@ -73,7 +83,9 @@ function generatorsPart({ contests }: PeersResult): string {
   const heading = ['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'];
   // The page is for users, so it shows the ratios without the goals.
   const ratios = goalRows(contests).map((cells) => cells.slice(0, 2));
-  return `${[ratios, [heading, ...rows], ...starts.map(startRows)].map(markdown).join('\n\n')}\n`;
+  const ofCommands = contests.map(commandRows).filter((each) => each !== undefined);
+  const tables = [ratios, [heading, ...rows], ...ofCommands, ...starts.map(startRows)].map(markdown);
+  return `${[...tables, describeCounts(contests) ?? []].flat().join('\n\n')}\n`;
 }
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {
