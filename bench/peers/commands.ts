@@ -19,8 +19,9 @@ export interface Place {
   readonly program: string;
 }
 
-/** Runs one generator. `processorUs` is the CPU time of the whole command. */
-type Command = (place: Place) => Promise<Measurement>;
+/** A measurement whose `processorUs` is the CPU time of a whole command, which made `count` requests. */
+type Counted = Measurement & { readonly count: number };
+type Command = (place: Place) => Promise<Counted>;
 type RateCommand = (place: Place, rate: number, seconds: number) => Promise<Measurement>;
 
 const MAX_SECONDS = 60;
@@ -86,6 +87,8 @@ export async function findHighestRate(closedRate: number, measure: (rate: number
 const USERS = 512;
 const TIMEOUT = '50ms';
 const HTTP2_STREAMS = 32;
+/** HTTP/2 is compared with a native program, so it gets so many times the requests. V8's compilers then count for less. */
+const HTTP2_FACTOR = 5;
 
 /** Returns the URL and the timeout that lead to each outcome. */
 function describeOutcomes({ url, refusingUrl }: Nginx): Record<(typeof REQUEST_KINDS)[number], { url: string; timeout: string }> {
@@ -97,32 +100,37 @@ function describeOutcomes({ url, refusingUrl }: Nginx): Record<(typeof REQUEST_K
   };
 }
 
-/** Returns commands that send `count` requests each, by the name of their row. */
+async function countRequests(place: Place, count: number, args: readonly string[]): Promise<Counted> {
+  const { run, processorUs } = await timeWindtunnel(place, args);
+  const { started } = run.totals;
+  // A POST without a response has the outcome `fail` only if it was never sent.
+  const unsent = sum(run.errors, (each) => (each.outcome === 'fail' && !each.code.startsWith('HTTP_') ? each.count : 0));
+  const problem = started === count ? undefined : `${started} of ${count} requests were started`;
+  return { perSecond: (1_000 * started) / run.durationMs, processorUs, requests: started - unsent, problem, count };
+}
+
+/** Returns commands that send at least `count` requests each, by the name of their row. */
 export function listRequestCommands(count: number): Record<string, Command> {
-  const counted = async (place: Place, args: readonly string[], isRefused = false): Promise<Measurement> => {
-    const { run, processorUs } = await timeWindtunnel(place, args);
-    const { started } = run.totals;
-    const problem = started === count ? undefined : `${started} of ${count} requests were started`;
-    return { perSecond: (1_000 * started) / run.durationMs, processorUs, requests: isRefused ? 0 : started, problem };
-  };
-  const http = (url: string, users: number): string[] => ['http', url, '-n', String(count), '-c', String(users)];
   const commands: Record<string, Command> = {};
   for (const kind of REQUEST_KINDS) {
     commands[kind] = (place) => {
       const { url, timeout } = describeOutcomes(place.nginx)[kind];
-      return counted(place, [...http(url, USERS), '--timeout', timeout, '--threshold', 'rate<=1'], kind === 'refused');
+      const load = ['-n', String(count), '-c', String(USERS), '--timeout', timeout];
+      return countRequests(place, count, ['http', url, '-X', 'POST', ...load, '--threshold', 'rate<=1']);
     };
     commands[`${kind}, in a flow`] = (place) => {
       const { url, timeout } = describeOutcomes(place.nginx)[kind];
-      return counted(place, ['run', writeFlow(place.folder, url, timeout, count)], kind === 'refused');
+      return countRequests(place, count, ['run', writeFlow(place.folder, url, timeout, count)]);
     };
   }
-  commands['HTTP/2'] = (place) => counted(place, [...http(place.nginx.http2Url, HTTP2_STREAMS), '--http2']);
+  const many = HTTP2_FACTOR * count;
+  commands['HTTP/2'] = (place) =>
+    countRequests(place, many, ['http', place.nginx.http2Url, '--http2', '-n', String(many), '-c', String(HTTP2_STREAMS)]);
   if (isInstalled({ name: 'h2load' }))
     commands['HTTP/2, h2load'] = async ({ nginx, folder }) => {
-      const command = ['h2load', `-n${count}`, '-c1', `-m${HTTP2_STREAMS}`, nginx.http2Url];
+      const command = ['h2load', `-n${many}`, '-c1', `-m${HTTP2_STREAMS}`, nginx.http2Url];
       const { perSecond, processorUs } = await timeCommand(command, folder, MAX_SECONDS);
-      return { perSecond: perSecond * count, processorUs };
+      return { perSecond: perSecond * many, processorUs, count: many };
     };
   return commands;
 }
@@ -138,7 +146,7 @@ function writeFlow(folder: string, url: string, timeout: string, count: number):
     loads: {
       flow: {
         executor: 'shared-iterations', vus: ${USERS}, iterations: ${count},
-        workload: { kind: 'function', run: async ({ http }) => void (await http.get('${url}', { timeout: '${timeout}' })) },
+        workload: { kind: 'function', run: async ({ http }) => void (await http.post('${url}', { timeout: '${timeout}' })) },
       },
     },
     thresholds: { operations_failed: ['rate<=1'] },

@@ -155,9 +155,10 @@ async function playRequests(contest: Contest, round: number, place: Place): Prom
   const start = await measureProcess(ONE_REQUEST.windtunnel({ ...place, url: place.nginx.url }), place.folder);
   for (const [name, run] of inTurn(Object.entries(listRequestCommands(contest.n)), round)) {
     const addServed = await place.nginx.watch();
-    const measured = await addServed(await run(place));
+    const { count, ...ofCommand } = await run(place);
+    const measured = await addServed(ofCommand);
     const startUs = name.endsWith('h2load') ? 0 : (start.processorUs ?? NaN);
-    record(contest, round, name, { ...measured, processorUs: Math.max(0, (measured.processorUs ?? NaN) - startUs) / contest.n });
+    record(contest, round, name, { ...measured, processorUs: Math.max(0, (measured.processorUs ?? NaN) - startUs) / count });
   }
 }
 

@@ -116,7 +116,7 @@ export function loadOf({ server: on = 'node', loop, n }: Contest): string {
   if (loop === 'once') return 'a whole run with one request';
   if (loop === 'constant') return `a whole run at ${formatRate(n)}/s`;
   if (loop === 'highest') return `the highest constant rate, for ${n} s from the start`;
-  if (loop === 'requests') return `one of ${formatCount(n)} requests`;
+  if (loop === 'requests') return `one of ${formatCount(n)} requests or more`;
   return `${SERVER_NAMES[on]}, ${loop === 'closed' ? `closed loop, ${n} at a time` : `open loop, ${formatRate(n)}/s`}`;
 }
 
