@@ -175,7 +175,7 @@ class GeneratorHost {
     if (alarms !== undefined && pace?.needsRehearsal === true && single === undefined && boundary === undefined) {
       const { rehearse } = await import('./rehearsal.ts');
       setPretenuring(false);
-      await rehearse({ setAlarm: alarms.set, tracer });
+      await rehearse({ setAlarm: alarms.set, tracer, movedPorts: addresses.movedPorts });
     }
     const host = new GeneratorHost(data, post, random, connect, connected, history, metrics, tracing, alarms, links);
     host.#batchLater();

@@ -28,10 +28,12 @@ export interface RehearsalOptions {
   readonly setAlarm: SetAlarm;
   /** The tracer of the load, if it has one. The rehearsal records no span. */
   readonly tracer: Tracer | undefined;
+  /** The ports that lead to the system in this thread. See `SystemAddresses`. */
+  readonly movedPorts?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Runs a short HTTP load that nothing counts, and resolves with the number of its successful requests. */
-export async function rehearse({ setAlarm, tracer }: RehearsalOptions): Promise<number> {
+export async function rehearse({ setAlarm, tracer, movedPorts = {} }: RehearsalOptions): Promise<number> {
   const sockets: Socket[] = [];
   // Each request is written in one piece, and waits for its response.
   const server = createServer({ noDelay: true }, (socket) => {
@@ -45,6 +47,8 @@ export async function rehearse({ setAlarm, tracer }: RehearsalOptions): Promise<
   const port = await listen(server).catch(() => undefined);
   // A machine without a loopback interface can still send load, with a cold start.
   if (port === undefined) return 0;
+  // The server may by chance have got a port whose connections are led to the system.
+  if (Object.hasOwn(movedPorts, port)) return 0;
   const scenario = createScenario(port);
   const random = new Random(1);
   const drivers = await connectDrivers({ scenario, endpoints: [], httpEndpoints: [], clock: systemClock, random, tracer });
