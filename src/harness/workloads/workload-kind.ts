@@ -123,6 +123,8 @@ export interface WorkloadKind<
   errorCodes(workload: Valid, question: CodeQuestion): ErrorCodes | undefined | Promise<ErrorCodes | undefined>;
   /** Describes the span of an operation that is a single request. Undefined if the driver makes child spans itself. */
   readonly requestSpan: RequestSpan | undefined;
+  /** Whether an operation runs the code that a generator's rehearsal compiles: that of one HTTP request. Default false. */
+  readonly isRehearsed?: boolean;
   plan(workload: Valid, context: PlanContext): Plan<Planned>;
   /**
    * Imports the driver, so that a generator loads the driver's libraries only if it needs the driver.

@@ -4,6 +4,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import type { Share } from '../../workloads/executors/share.ts';
+import { workloadKind } from '../../workloads/registry.ts';
 
 /** Operations a second of one generator, above which a load is fast. */
 const FAST_RATE = 10_000;
@@ -33,6 +34,6 @@ export function choosePace({ loads }: Pick<ValidScenario, 'loads'>, share: Share
   const constant = open.filter((load) => executorOf(load).isRamp !== true);
   return {
     shortestWaitMs: isFast(constant) ? FAST_WAIT_MS : LIGHT_WAIT_MS,
-    needsRehearsal: isFast(constant.filter(({ workload }) => workload.kind === 'http')),
+    needsRehearsal: isFast(constant.filter(({ workload }) => workloadKind(workload.kind).isRehearsed === true)),
   };
 }

@@ -47,6 +47,7 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
   secretOptions: ['body'],
   errorCodes: httpErrorCodes,
   requestSpan: httpSpan,
+  isRehearsed: true,
   plan({ method, isMade }, context) {
     const every = { operation: method, isRead: onlyReads(method), iteration: 0, user: 0 };
     // Identical requests share one operation object, to avoid an allocation for each request.
