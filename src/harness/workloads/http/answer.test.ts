@@ -55,8 +55,9 @@ test('a repeated message is quoted without a search for secrets, unless it had o
       return ['made-for-this-request'];
     },
   };
+  const thrice = (message: string) => [{ message }, { message }, { message }];
   const quoteThrice = (body: string) => [1, 2, 3].map(() => answered(withSecret, 500, Buffer.from(body)));
-  expect(quoteThrice('the queue is full')).toMatchObject(Array(3).fill({ message: 'the queue is full' }));
+  expect(quoteThrice('the queue is full')).toMatchObject(thrice('the queue is full'));
   expect(searches).toBe(1);
-  expect(quoteThrice('no user made-for-this-request')).toMatchObject(Array(3).fill({ message: 'no user ***' }));
+  expect(quoteThrice('no user made-for-this-request')).toMatchObject(thrice('no user ***'));
 });
