@@ -45,3 +45,19 @@ test('a message does not repeat a value that request() made, also where it is cu
     await server.close();
   }
 });
+
+test('a repeated message is quoted without a search for secrets, unless it had one', () => {
+  let searches = 0;
+  const withSecret = {
+    ...request,
+    get secrets() {
+      searches++;
+      return ['made-for-this-request'];
+    },
+  };
+  const thrice = (message: string) => [{ message }, { message }, { message }];
+  const quoteThrice = (body: string) => [1, 2, 3].map(() => answered(withSecret, 500, Buffer.from(body)));
+  expect(quoteThrice('the queue is full')).toMatchObject(thrice('the queue is full'));
+  expect(searches).toBe(1);
+  expect(quoteThrice('no user made-for-this-request')).toMatchObject(thrice('no user ***'));
+});
