@@ -48,3 +48,11 @@ export const HTTP2_ERROR = {
   inadequateSecurity: 12,
   http11Required: 13,
 } as const;
+
+const ERROR_NAMES = `NO_ERROR PROTOCOL_ERROR INTERNAL_ERROR FLOW_CONTROL_ERROR SETTINGS_TIMEOUT STREAM_CLOSED FRAME_SIZE_ERROR
+  REFUSED_STREAM CANCEL COMPRESSION_ERROR CONNECT_ERROR ENHANCE_YOUR_CALM INADEQUATE_SECURITY HTTP_1_1_REQUIRED`.split(/\s+/);
+
+/** Returns the name that RFC 9113 gives to an error code. */
+export function nameHttp2Error(code: number): string {
+  return ERROR_NAMES[code] ?? `the error ${code}`;
+}

@@ -26,6 +26,8 @@ let folder: string;
 let origin: string;
 let http2Origin: string;
 let secureOrigin: string;
+/** HTTP/2, with a GOAWAY after every seventh request. */
+let shortLivedOrigin: string;
 let nginx: ChildProcess;
 
 /** `/early` fails the first 20 requests of a connection. Every error has its own text. */
@@ -52,6 +54,12 @@ http {
   server {
     listen 127.0.0.1:${http2Port} http2;
     http2_max_concurrent_streams 4;
+    location /upload { client_max_body_size 1m; return 200 'ok'; }
+    location / { return 200 'ok'; }
+  }
+  server {
+    listen 127.0.0.1:${securePort + 1} http2;
+    keepalive_requests 7;
     location / { return 200 'ok'; }
   }
   server {
@@ -78,7 +86,8 @@ async function run(fields: string, ...flags: string[]): Promise<Finished & { res
 describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, () => {
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-nginx-'));
-    const port = await freePortRow(3);
+    const port = await freePortRow(4);
+    shortLivedOrigin = `http://127.0.0.1:${port + 3}`;
     secureOrigin = `https://127.0.0.1:${port + 2}`;
     http2Origin = `http://127.0.0.1:${port + 1}`;
     origin = `http://127.0.0.1:${port}`;
@@ -127,6 +136,23 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
     expect([result.totals.ok, logged.length]).toEqual([1_500, 1_500]);
     expect(result.network?.[0]?.connections).toBeGreaterThan(1);
     expect(result.network?.[0]?.connections).toBeLessThanOrEqual(26);
+  });
+
+  test('HTTP/2 sends each write once, although nginx ends a connection after every few requests', async () => {
+    const { code, out, result, logged } =
+      await run(`generators: 1, loads: { a: { executor: 'shared-iterations', vus: 100, iterations: 1_000,
+      workload: { kind: 'http', url: '${shortLivedOrigin}/', body: 'order', http2: true } } }`);
+    expect(code, out).toBe(0);
+    expect([result.totals.ok, logged.length]).toEqual([1_000, 1_000]);
+  });
+
+  test('an HTTP/2 connection goes on working after uploads that nginx refuses early', async () => {
+    const { result, logged } = await run(`generators: 1, loads: { a: { executor: 'shared-iterations', vus: 1, iterations: 24,
+      workload: { kind: 'http', url: '${http2Origin}/upload', http2: true,
+        request: ({ iteration }) => ({ body: Buffer.alloc(iteration % 2 === 0 ? 3e6 : 10) }) } } }`);
+    expect(logged.map((line) => line.slice(0, 3)).toSorted()).toEqual([...Array(12).fill('200'), ...Array(12).fill('413')]);
+    expect(result.totals).toMatchObject({ ok: 12, fail: 12, info: 0 });
+    expect(result.network?.[0]?.connections).toBe(1);
   });
 
   test.each<[string, number, number]>([

@@ -11,7 +11,7 @@ import type { GrpcConnection } from './connection.ts';
 import { FrameError, FrameReader } from '../../../runtime/http2/grpc-frames.ts';
 import type { HeaderField } from '../../../runtime/http2/header-table.ts';
 import { HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
-import type { Http2Stream, StreamListener } from './http2/stream.ts';
+import type { Http2Stream, StreamListener } from '../../../runtime/http2/client/stream.ts';
 import type { RequestHeaders } from './request-headers.ts';
 import {
   readHeaders,
@@ -141,7 +141,8 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
     if (other !== undefined) this.#cancel(other.code, other.message);
   }
 
-  onData(chunk: Buffer): void {
+  onData(bytes: Buffer, start: number, end: number): void {
+    const chunk = bytes.subarray(start, end);
     this.#firstByteMs ??= this.#options.clock.now();
     this.#bytesReceived += chunk.length;
     try {

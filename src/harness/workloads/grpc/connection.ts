@@ -6,8 +6,8 @@ import { adviseOnTrust } from '../../../runtime/certificate-trust.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { plainMessage, type TlsClientOptions } from '../tls.ts';
 import { ConnectionError } from '../../../runtime/http2/connection-error.ts';
-import { Http2Session } from './http2/session.ts';
-import type { Http2Stream, StreamListener } from './http2/stream.ts';
+import { Http2Session } from '../../../runtime/http2/client/session.ts';
+import type { Http2Stream, StreamListener } from '../../../runtime/http2/client/stream.ts';
 import { addRequestHeaders, type CallHead } from './request-headers.ts';
 
 export interface GrpcConnectionOptions {

@@ -2,15 +2,14 @@
 // once, so all waiting happens in the pool, where it is measured.
 
 import type { OnReadOpts, Socket } from 'node:net';
-import type { buildConnector, Client } from 'undici';
 import type { Clock } from '../../../runtime/clock.ts';
-import { Http1Client, type RequestHandler } from './http1/client.ts';
+import { Http1Client } from './http1/client.ts';
 import type { RequestText } from './http1/request-text.ts';
-import { connectorOf, type ConnectorOptions } from './connector.ts';
+import type { Http2Handler } from './http2/call.ts';
+import { Http2Client } from './http2/client.ts';
+import { type Connector, connectorOf, type ConnectorOptions } from './connector.ts';
 import { IdleCloses } from './idle-closes.ts';
 import type { Outgoing } from './outgoing.ts';
-import { watchStreamLimit } from './stream-limit.ts';
-import { loadUndici } from './undici-parts.ts';
 
 export interface HttpConnectionOptions extends ConnectorOptions {
   readonly clock: Clock;
@@ -78,12 +77,10 @@ export class HttpConnections {
     else this.#next()?.connected(connection);
   }
 
-  /**
-   * Takes back a request whose connection is still being made. With HTTP/1.1 the connection is
-   * closed. With HTTP/2 the request must abort itself in `onRequestStart`.
-   */
-  withdraw(connection: HttpConnection): void {
+  /** Takes back a request whose connection is still being made. With HTTP/1.1 the connection is closed. */
+  withdraw(connection: HttpConnection, handler: Http2Handler): void {
     if (this.#options.http2) {
+      connection.withdraw(handler);
       this.giveBack(connection);
       return;
     }
@@ -153,11 +150,8 @@ export class HttpConnections {
   }
 }
 
-/** Idle time after which undici closes a connection. It is long, so that the server decides when to close an idle connection. */
-const LONGEST_IDLE_MS = 600_000;
-
 interface ConnectionEvents {
-  /** Called when an attempt to connect has succeeded or failed. */
+  /** Called when an attempt to connect with HTTP/1.1 has succeeded or failed. */
   readonly onMade: (connection: HttpConnection) => void;
   /**
    * Called when an HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if the server could not be
@@ -175,7 +169,7 @@ export class HttpConnection {
   room = 1;
   /** Number of running requests beyond `room`, after the server has lowered its limit. */
   excess = 0;
-  readonly #client: Http1Client | Client;
+  readonly #client: Http1Client | Http2Client;
   readonly #clock: Clock;
   readonly #idleCloses: IdleCloses;
   #underWay = 0;
@@ -193,40 +187,31 @@ export class HttpConnection {
     this.#clock = clock;
     this.#idleCloses = idleCloses;
     const isSecure = origin.startsWith('https:');
-    const connector = (onread?: OnReadOpts): buildConnector.connector => {
+    const connector = (onread?: OnReadOpts): Connector => {
       const connect = connectorOf(options, onread);
       return (to, callback) => this.#watch(connect(to, callback), isSecure);
     };
-    if (!http2) {
-      this.#client = new Http1Client({ origin, clock, connector, onMade: () => onMade(this) });
-      return;
-    }
-    this.#client = new (loadUndici().Client)(origin, {
-      connect: connector(),
-      allowH2: true,
-      h2Options: { maxConcurrentStreams: MAX_STREAMS },
-      // Turn off undici's timeouts, because operations have their own deadlines.
-      headersTimeout: 0,
-      bodyTimeout: 0,
-      keepAliveTimeout: LONGEST_IDLE_MS,
-      keepAliveMaxTimeout: LONGEST_IDLE_MS,
-    });
-    this.#client.once('connect', () => onMade(this));
-    this.#client.once('connectionError', () => onMade(this));
-    this.#client.on('connect', () => watchStreamLimit(this.#client, (streams) => onStreamLimit(this, streams)));
-    this.#client.once('connectionError', () => onStreamLimit(this, undefined));
+    this.#client = http2
+      ? new Http2Client({ origin, connect: connector(), onStreamLimit: (streams) => onStreamLimit(this, streams) })
+      : new Http1Client({ origin, clock, connector, onMade: () => onMade(this) });
   }
 
-  send(request: Outgoing, traceparent: string | undefined, handler: RequestHandler): void {
-    if (!(this.#client instanceof Http1Client)) return void this.#client.dispatch(request.options(traceparent), handler);
+  send(request: Outgoing, traceparent: string | undefined, handler: Http2Handler): void {
+    const client = this.#client;
     let text: RequestText;
     try {
       ({ text } = request);
     } catch (error) {
       return handler.onResponseError(null, error as Error);
     }
-    if (this.#responses > 0 && !this.#idleCloses.mayReuse(request.canRepeat)) this.#client.disconnect();
-    this.#client.send(text, traceparent, handler);
+    if (client instanceof Http2Client) return client.send(request.http2, traceparent, handler);
+    if (this.#responses > 0 && !this.#idleCloses.mayReuse(request.canRepeat)) client.disconnect();
+    client.send(text, traceparent, handler);
+  }
+
+  /** Takes back an HTTP/2 request that has not been sent. */
+  withdraw(handler: Http2Handler): void {
+    if (this.#client instanceof Http2Client) this.#client.withdraw(handler);
   }
 
   /** Records that a request is sent. @returns milliseconds for which the connection was idle; 0 if it is new */
@@ -254,29 +239,35 @@ export class HttpConnection {
   }
 
   takeBytesRead(): number {
-    const read = this.#socket?.bytesRead ?? 0;
+    const read = this.#meter?.bytesRead ?? 0;
     const fresh = Math.max(0, read - this.#bytesRead);
     this.#bytesRead = read;
     return fresh;
   }
 
   takeBytesWritten(): number {
-    const written = this.#socket?.bytesWritten ?? 0;
+    const written = this.#meter?.bytesWritten ?? 0;
     const fresh = Math.max(0, written - this.#bytesWritten);
     this.#bytesWritten = written;
     return fresh;
   }
 
+  /** An HTTP/2 client counts its bytes itself, because it has two sockets for a while after a GOAWAY. */
+  get #meter(): Http2Client | Socket | undefined {
+    return this.#client instanceof Http2Client ? this.#client : this.#socket;
+  }
+
   close(): void {
-    // `destroy` never rejects, and nothing needs to wait for the connection to close.
-    void this.#client.destroy();
+    this.#client.destroy();
   }
 
   #watch(socket: Socket, isSecure: boolean): Socket {
     const startedMs = this.#clock.now();
     this.#socket = socket;
-    this.#bytesRead = 0;
-    this.#bytesWritten = 0;
+    if (this.#meter === socket) {
+      this.#bytesRead = 0;
+      this.#bytesWritten = 0;
+    }
     this.#quietSinceMs = undefined;
     this.#responses = 0;
     // Learn from a close between requests too, before a write can be lost.

@@ -3,6 +3,7 @@
 import { request } from 'node:http';
 import { connect as connectTcp, type OnReadOpts, type Socket } from 'node:net';
 import type { buildConnector } from 'undici';
+import { unbracketed } from '../../../runtime/loopback.ts';
 import { defaultSecureContext, type TlsClientOptions } from '../tls.ts';
 import { proxyHeaders } from './proxy.ts';
 import { createConnector } from './undici-parts.ts';
@@ -96,7 +97,7 @@ function tunnel(socket: Socket, to: URL, proxy: string, onError: buildConnector.
     .end();
 }
 
-/** Fails if the server does not speak HTTP/2. undici would silently use HTTP/1.1. */
+/** Fails if the TLS handshake has not chosen HTTP/2. */
 function demandingHttp2(callback: buildConnector.Callback): buildConnector.Callback {
   return (error, socket) => {
     if (error !== null || (socket as { readonly alpnProtocol?: unknown }).alpnProtocol === 'h2') {
@@ -104,11 +105,17 @@ function demandingHttp2(callback: buildConnector.Callback): buildConnector.Callb
       return;
     }
     socket.destroy();
-    callback(
-      Object.assign(new Error('the server does not speak HTTP/2: leave out the option http2, or the flag of that name'), {
-        code: 'NO_HTTP2',
-      }),
-      null,
-    );
+    callback(noHttp2(), null);
   };
+}
+
+export function noHttp2(): Error {
+  const message = 'the server does not speak HTTP/2: leave out the option http2, or the flag of that name';
+  return Object.assign(new Error(message), { code: 'NO_HTTP2' });
+}
+
+/** Returns the argument of a `Connector` for an origin. */
+export function toConnectOptions(origin: string): buildConnector.Options {
+  const { host, hostname, protocol, port } = new URL(origin);
+  return { host, hostname: unbracketed(hostname), protocol, port };
 }

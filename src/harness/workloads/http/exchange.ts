@@ -13,7 +13,8 @@ import type { HttpConnection, HttpConnections, Waiting } from './connections.ts'
 import type { BodyProblem, BodyWatcher } from './body-watcher.ts';
 import type { HttpCheck } from './check.ts';
 import { decompressed } from './decoding.ts';
-import type { Controller, RequestHandler } from './http1/client.ts';
+import type { Controller } from './http1/client.ts';
+import type { Http2Handler } from './http2/call.ts';
 import type { Outgoing } from './outgoing.ts';
 import {
   answered,
@@ -58,7 +59,7 @@ export interface HttpCaller extends Caller {
   sawPiece?(piece: Buffer): void;
 }
 
-export class HttpExchange extends Timed implements Waiting, RequestHandler {
+export class HttpExchange extends Timed implements Waiting, Http2Handler {
   readonly #context: ExchangeContext;
   readonly #deadlines: Deadlines;
   readonly #connections: HttpConnections;
@@ -140,6 +141,12 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     if (this.#firstByteMs === undefined) this.#sendMs = this.#context.clock.now() - this.#sentAgainMs;
   }
 
+  onRequestRefused(): void {
+    this.#connection?.ended(this.#context.clock.now());
+    this.#controller = undefined;
+    this.#sentMs = undefined;
+  }
+
   onResponseStarted(): void {
     this.#firstByteMs ??= this.#context.clock.now();
   }
@@ -184,8 +191,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   onResponseError(_controller: Controller | null, error: Error): void {
     const nowMs = this.#context.clock.now();
     if (this.#controller !== undefined) this.#connection?.ended(nowMs);
-    // Defer the failure, because the caller may send its next request on this connection at once. undici would then throw, since
-    // undici has not finished handling the error.
+    // Defer the failure, because the caller may send its next request on this connection at once, while the client has not
+    // finished handling the error.
     queueMicrotask(() => this.#fail(error, nowMs));
   }
 
@@ -239,7 +246,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     const exchange = this.#measured(this.#context.clock.now());
     this.#close();
     if (connection === undefined) this.#connections.leave(this);
-    else if (controller === undefined) this.#connections.withdraw(connection);
+    else if (controller === undefined) this.#connections.withdraw(connection, this);
     else {
       controller.abort(new Error(code));
       this.#connections.giveBack(connection);
@@ -290,7 +297,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     });
   }
 
-  /** Reports the outcome. The caller's errors are rethrown later, because undici would take them for a failed request. */
+  /** Reports the outcome. The caller's errors are rethrown later, because the client would take them for a failed request. */
   #tell(answer: Answer): void {
     try {
       this.#caller.answered(answer);

@@ -1,7 +1,6 @@
-// An HTTP request that is ready to be sent: as text for HTTP/1.1, and in undici's format for HTTP/2.
+// An HTTP request that is ready to be sent: as text for HTTP/1.1, and as header fields for HTTP/2.
 
 import { Readable } from 'node:stream';
-import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
 import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { type CallProtocol, findCallProtocol } from '../clients/call-protocol.ts';
@@ -11,6 +10,7 @@ import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { isMethod, type ValidHttp, withHeaders, withType } from './options.ts';
 import type { HttpRequest } from './inputs.ts';
 import { type RequestParts, type RequestText, requestTextOf } from './http1/request-text.ts';
+import { type Http2Message, toHttp2Message } from './http2/message.ts';
 import { proxyHeaders } from './proxy.ts';
 import { withPublishedHost } from './published-hosts.ts';
 import type { RequestTarget } from './redirect-chain.ts';
@@ -38,6 +38,7 @@ export class Outgoing {
   readonly #given: Parts;
   readonly #parts: RequestParts;
   #text: RequestText | undefined = undefined;
+  #http2: Http2Message | undefined = undefined;
   #secrets: readonly string[] | undefined = undefined;
   #callProtocol: CallProtocol | undefined = undefined;
   /** The result of `findMissingValue`, or null before its first call. */
@@ -67,6 +68,11 @@ export class Outgoing {
    */
   get text(): RequestText {
     return (this.#text ??= requestTextOf(this.#parts));
+  }
+
+  /** The request for HTTP/2. @throws Error like `text` */
+  get http2(): Http2Message {
+    return (this.#http2 ??= toHttp2Message(this.origin, this.#parts, this.text));
   }
 
   get path(): string {
@@ -134,9 +140,9 @@ export class Outgoing {
     return this.findMissingValue() === undefined ? undefined : locateMissingValue(this.#given.path, this.#given.headers);
   }
 
-  options(traceparent: string | undefined): Dispatcher.DispatchOptions {
-    const { path, method, headers, body } = this.#parts;
-    return { path, method, body, headers: traceparent === undefined ? headers : { ...headers, traceparent } };
+  /** The request as it is sent, apart from the headers that frame it. */
+  get parts(): RequestParts {
+    return this.#parts;
   }
 }
 

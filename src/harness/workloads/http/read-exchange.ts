@@ -77,14 +77,14 @@ export class ShownAnswer implements AnswerReader {
 
   ended(answer: Answer): void {
     const { line } = this.#outgoing;
-    const { headers, body } = this.#outgoing.options(undefined);
+    const { headers, body } = this.#outgoing.parts;
     const { bytes } = this.#body;
     this.#body.release();
     const decoded = attempt(() => decompressed(bytes, this.#headers, 64 * SHOWN_BYTES, 'beginning')) ?? bytes;
     this.#transcript({
       line: `${line.method} ${line.url}`,
       sent: {
-        headers: Object.entries(headers as Record<string, string>),
+        headers: Object.entries(headers),
         body: Buffer.isBuffer(body) ? body.toString('utf8', 0, SHOWN_BYTES) : body ? '(a file or a stream)' : undefined,
       },
       status: String(this.#status ?? (answer.outcome === 'ok' ? 'ok' : answer.code)),

@@ -7,7 +7,6 @@ import { type PemTexts, type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { HttpConnections } from './connections.ts';
 import { type Connector, connectorOf } from './connector.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
-import { loadUndici } from './undici-parts.ts';
 
 /** Holds the connection pools by origin. Connections are made on demand. */
 export class HttpTransport {
@@ -26,8 +25,6 @@ export class HttpTransport {
     this.options = options;
     this.#clock = clock;
     this.#deadlines = new DeadlineLists(clock);
-    // Loading at the first connection would delay the load.
-    if (options.http2 === true) loadUndici();
     this.#tls = options.tls && tlsOptionsAt(`${path}.tls`, options.tls);
   }
 

@@ -133,7 +133,7 @@ export class ScriptResponse {
 
   get request(): object {
     const { method, url, body, cookies } = this.#request;
-    const sent = (this.#hop?.outgoing.options(undefined).headers ?? this.#request.headers) as Readonly<Record<string, string>>;
+    const sent = this.#hop?.outgoing.parts.headers ?? this.#request.headers;
     return {
       method,
       url,

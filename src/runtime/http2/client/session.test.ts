@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { freshSeed, Random } from '../../../../runtime/random.ts';
-import { isNightly } from '../../../../runtime/testing/nightly.ts';
-import { FLAG, FRAME, HTTP2_ERROR, MAX_31_BITS, SETTING } from '../../../../runtime/http2/numbers.ts';
+import { freshSeed, Random } from '../../random.ts';
+import { isNightly } from '../../testing/nightly.ts';
+import { FLAG, FRAME, HTTP2_ERROR, MAX_31_BITS, SETTING } from '../numbers.ts';
 import { frame, scriptedSession, settings, words } from './testing/scripted-session.ts';
 
 const STATUS_200 = 0x88;

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { connect as connectHttp2, constants, createServer, type ServerHttp2Stream } from 'node:http2';
 import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { listen } from '../../../../runtime/listen.ts';
-import { freshSeed, Random } from '../../../../runtime/random.ts';
-import { isNightly } from '../../../../runtime/testing/nightly.ts';
+import { listen } from '../../listen.ts';
+import { freshSeed, Random } from '../../random.ts';
+import { isNightly } from '../../testing/nightly.ts';
 import { Http2Session } from './session.ts';
 
 type Fields = Record<string, string>;
@@ -115,7 +115,7 @@ async function withOurs(port: number, exchanges: Exchange[], random: Random): Pr
           { addHeaders: (encoder) => Object.entries(all).forEach(([name, value]) => encoder.add(name, value)), body },
           {
             onHeaders: (fields) => seen.blocks.push(own(Object.fromEntries(fields.map(({ name, value }) => [name, value])))),
-            onData: (piece) => seen.body.push(piece),
+            onData: (bytes, start, end) => seen.body.push(bytes.subarray(start, end)),
             onEnd: () => resolve({ ...seen, ending: 'end' }),
             onReset: (code) => resolve({ ...seen, ending: `reset ${code}` }),
             onBreak: (problem) => resolve({ ...seen, ending: `break ${problem}` }),

@@ -8,19 +8,22 @@ import {
   FRAME,
   HTTP2_ERROR,
   MAX_31_BITS,
-} from '../../../../runtime/http2/numbers.ts';
-import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
+} from '../numbers.ts';
+import { ConnectionError } from '../connection-error.ts';
 import type { Http2Stream } from './stream.ts';
 
 export class BodySender {
   readonly #writer: FrameWriter;
+  readonly #isSocketFull: () => boolean;
   /** Streams with a body that is not completely sent, oldest first. */
   readonly #blocked = new Set<Http2Stream>();
   #connectionWindow = DEFAULT_WINDOW_BYTES;
   #initialWindow = DEFAULT_WINDOW_BYTES;
 
-  constructor(writer: FrameWriter) {
+  /** @param isSocketFull stops the bodies too, because a server's windows may allow gigabytes */
+  constructor(writer: FrameWriter, isSocketFull: () => boolean) {
     this.#writer = writer;
+    this.#isSocketFull = isSocketFull;
   }
 
   /** The window of a new stream. */
@@ -35,7 +38,7 @@ export class BodySender {
       const piece = body[stream.piece] as Buffer;
       const start = stream.offset;
       const length = Math.min(piece.length - start, DEFAULT_FRAME_BYTES, stream.sendWindow, this.#connectionWindow);
-      if (length <= 0) return void this.#blocked.add(stream);
+      if (length <= 0 || this.#isSocketFull()) return void this.#blocked.add(stream);
       stream.sendWindow -= length;
       this.#connectionWindow -= length;
       stream.offset += length;
@@ -47,6 +50,7 @@ export class BodySender {
     }
     if (stream.expectsMore) this.#blocked.add(stream);
     else this.forget(stream);
+    stream.listener.onBodySent?.(stream);
   }
 
   /** Adds pieces to a body that was left open. */

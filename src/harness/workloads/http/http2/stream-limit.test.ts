@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import { expect, onTestFinished, test } from 'vitest';
-import { driverOf } from '../testing/driver-of.ts';
-import { closedPort } from '../testing/servers.ts';
+import { driverOf } from '../../testing/driver-of.ts';
+import { closedPort } from '../../testing/servers.ts';
 
 async function burst(address, count, more = {}) {
   const driver = await driverOf({ kind: 'http', url: `http://${address}/`, http2: true, timeout: '20s', ...more });

@@ -1,13 +1,13 @@
 // The client's side of one HTTP/2 connection, without its socket. Source: RFC 9113.
-// It replaces node:http2 for gRPC load, whose streams take several times as much CPU time (docs/internals.md).
+// It replaces node:http2 for HTTP and gRPC loads, because Node's streams take several times as much CPU time (docs/internals.md).
 
-import { InFlight } from '../../../../runtime/in-flight.ts';
+import { InFlight } from '../../in-flight.ts';
 import { BodySender } from './body-sender.ts';
-import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
+import { FrameParser, type Http2Frame, removePadding } from '../frame-parser.ts';
 import { FrameWriter } from './frame-writer.ts';
-import { HeaderBlocks } from '../../../../runtime/http2/header-blocks.ts';
-import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
-import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
+import { HeaderBlocks } from '../header-blocks.ts';
+import type { HeaderField } from '../header-table.ts';
+import { HpackEncoder } from '../hpack-encoder.ts';
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -17,8 +17,8 @@ import {
   MAX_31_BITS,
   PREFACE,
   SETTING,
-} from '../../../../runtime/http2/numbers.ts';
-import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
+} from '../numbers.ts';
+import { ConnectionError } from '../connection-error.ts';
 import { Http2Stream, type StreamListener } from './stream.ts';
 
 export interface SessionHost {
@@ -26,10 +26,12 @@ export interface SessionHost {
   write(bytes: Buffer): void;
   /** Whether the socket still holds bytes of earlier writes. */
   hasBacklog(): boolean;
-  /** Called after each SETTINGS frame of the server. The first one makes the session usable. */
+  /** Whether the socket is full. Bodies then wait for `drained`. Default: never. */
+  needsDrain?(): boolean;
+  /** Called after each SETTINGS frame of the server. Until the first one, its limit on streams is unknown. */
   onSettings(): void;
-  /** Called when a stream has closed. */
-  onStreamClosed(): void;
+  /** Called when a stream has closed. @param isResetByClient if so, the server still counts the stream until it has read the reset */
+  onStreamClosed(isResetByClient: boolean): void;
   /** Called when no more streams can be opened, before refused streams are told. Open streams may still finish. */
   onDraining(): void;
 }
@@ -76,7 +78,7 @@ export class Http2Session {
     this.#host = host;
     this.#nextStreamId = firstStreamId;
     this.#writer = new FrameWriter((bytes) => host.write(bytes));
-    this.#bodies = new BodySender(this.#writer);
+    this.#bodies = new BodySender(this.#writer, () => host.needsDrain?.() === true);
     host.write(Buffer.from(PREFACE));
     const settings = Buffer.alloc(2 * SETTING_BYTES);
     settings.writeUInt16BE(SETTING.enablePush, 0);
@@ -94,7 +96,7 @@ export class Http2Session {
     return this.#maxStreams;
   }
 
-  /** Opens a stream. Call it only between `onSettings` and `onDraining`, with fewer than `maxStreams` open. */
+  /** Opens a stream. Call it only before `onDraining`, with fewer than `maxStreams` open. */
   open(request: Http2Request, listener: StreamListener): Http2Stream {
     const stream = new Http2Stream(this.#nextStreamId, listener, request.body, this.#bodies.initialWindow);
     stream.expectsMore = request.expectsMore === true;
@@ -117,6 +119,11 @@ export class Http2Session {
   /** Sends more of a request body that was left open. */
   extend(stream: Http2Stream, pieces: readonly Buffer[], isLast: boolean): void {
     this.#bodies.extend(stream, pieces, isLast);
+  }
+
+  /** Sends more of the bodies, once the socket has room again. */
+  drained(): void {
+    if (!this.#isClosed) this.#bodies.resume();
   }
 
   /** Resets a stream, unless it has closed. Its listener is not told. */
@@ -212,7 +219,7 @@ export class Http2Session {
     if (stream === undefined) return;
     if (!stream.hasResponse) return this.#refuseResponse(stream, 'data before the headers of its response');
     const { flags, bytes, start, end } = frame;
-    if (end > start) stream.listener.onData(bytes.subarray(start, end));
+    if (end > start) stream.listener.onData(bytes, start, end);
     if ((flags & FLAG.endStream) !== 0) this.#endResponse(stream);
     else if (stream.isOpen)
       stream.unacknowledgedBytes = this.#acknowledge(stream.id, stream.unacknowledgedBytes + size, STREAM_WINDOW_BYTES);
@@ -240,14 +247,14 @@ export class Http2Session {
 
   #reset(stream: Http2Stream, code: number): void {
     this.#writer.addNumbers(FRAME.reset, stream.id, code);
-    this.#remove(stream);
+    this.#remove(stream, true);
   }
 
-  #remove(stream: Http2Stream): void {
+  #remove(stream: Http2Stream, isResetByClient = false): void {
     stream.isOpen = false;
     this.#streams.take(stream.id);
     this.#bodies.forget(stream);
-    this.#host.onStreamClosed();
+    this.#host.onStreamClosed(isResetByClient);
   }
 
   #receiveReset(frame: Http2Frame): void {

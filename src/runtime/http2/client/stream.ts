@@ -1,12 +1,15 @@
 // One request and its response on an HTTP/2 connection.
 
-import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
+import type { HeaderField } from '../header-table.ts';
 
 /** Receives a response. After `onEnd`, `onReset` or `onBreak`, or after the stream was cancelled, no method is called. */
 export interface StreamListener {
   /** Receives the headers, and later the trailers. Informational responses are left out. */
   onHeaders(fields: readonly HeaderField[], endsStream: boolean): void;
-  onData(piece: Buffer): void;
+  /** Receives a piece of the body: `bytes` from `start` to `end`. */
+  onData(bytes: Buffer, start: number, end: number): void;
+  /** Called whenever all pieces of the request body so far have been sent. */
+  onBodySent?(stream: Http2Stream): void;
   /** Called when the server has ended its response. */
   onEnd(): void;
   /**

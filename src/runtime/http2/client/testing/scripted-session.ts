@@ -1,8 +1,8 @@
 // A session whose server is the test, without a socket.
 
-import { FrameParser } from '../../../../../runtime/http2/frame-parser.ts';
-import { FRAME } from '../../../../../runtime/http2/numbers.ts';
-import { ConnectionError } from '../../../../../runtime/http2/connection-error.ts';
+import { FrameParser } from '../../frame-parser.ts';
+import { FRAME } from '../../numbers.ts';
+import { ConnectionError } from '../../connection-error.ts';
 import { Http2Session } from '../session.ts';
 import type { Http2Stream } from '../stream.ts';
 
@@ -73,7 +73,7 @@ export function scriptedSession(firstStreamId = 1): ScriptedSession {
         { addHeaders: (encoder) => encoder.add('a', 'b'), body: bodyBytes === 0 ? [] : [Buffer.alloc(bodyBytes)] },
         {
           onHeaders: (fields) => tell(`headers ${fields.map(({ value }) => value).join()}`),
-          onData: (piece) => tell(`data ${piece.length}`),
+          onData: (_, start, end) => tell(`data ${end - start}`),
           onEnd: () => tell('end'),
           onReset: (code, problem) => tell(`reset ${problem ?? code}`),
           onBreak: (problem) => tell(`break ${problem}`),

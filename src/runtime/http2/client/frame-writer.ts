@@ -1,7 +1,7 @@
 // Collects the HTTP/2 frames of one turn of the event loop, and writes them with few system calls.
 
 import { setImmediate } from 'node:timers';
-import { FRAME_HEADER_BYTES } from '../../../../runtime/http2/numbers.ts';
+import { FRAME_HEADER_BYTES } from '../numbers.ts';
 
 /** Frames are appended to a buffer of this size. A written part is never reused, because the socket may still hold it. */
 const BUFFER_BYTES = 32 * 2 ** 10;
