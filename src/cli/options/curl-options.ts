@@ -34,7 +34,7 @@ export const CURL_OPTIONS = {
     cookie: { short: 'b', multiple: true, placeholder: 'NAME=VALUE', description: 'cookies, or a file that curl -c wrote' },
     user: { short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
     location: { short: 'L', description: 'follow redirects; a request is timed with all of them' },
-    compressed: { description: 'ask for compressed responses' },
+    compressed: { description: 'ask for compressed responses, and fail those that are corrupt' },
   }),
   ...grouped('More curl flags', {
     url: { placeholder: 'URL', description: 'the URL, as an option' },

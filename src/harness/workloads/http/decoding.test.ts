@@ -96,11 +96,25 @@ describe.each([
     });
   });
 
-  test('that is cut short fails in a flow, and passes where no code gets the body', async () => {
+  test('that is cut short fails in a flow, and where no code gets the body', async () => {
     const url = await answering(compress(TEXT).subarray(0, -3), encoded(name));
     const flow = await flowOf(({ http }) => http.get(url));
     expect(await flow.as()).toMatchObject({ code: 'invalid-response' });
-    expect(await send(url)).toMatchObject({ outcome: 'ok' });
+    expect(await send(url)).toMatchObject({ code: 'invalid-response' });
+  });
+
+  test('is verified without a check, also after a valid body and with another expected status', async () => {
+    const invalid = { code: 'invalid-response', message: expect.stringContaining(`the body is not valid ${name}`) as string };
+    expect(await send(await answering(compress(TEXT), encoded(name)))).toMatchObject({ outcome: 'ok' });
+    expect(await send(await answering(Buffer.from(TEXT), encoded(name)))).toMatchObject(invalid);
+    expect(await send(await answering(Buffer.from(TEXT), encoded(name), 404), { expectStatus: [404] })).toMatchObject(invalid);
+  });
+
+  test('passes without a check if it is a range, or is too large to verify whole', async () => {
+    const body = compress(Array.from({ length: 5_000 }, (_, at) => at * at).join());
+    expect(await send(await answering(body.subarray(50), encoded(name), 206))).toMatchObject({ outcome: 'ok' });
+    for (const maxAnswerBytes of [100, body.length])
+      expect(await send(await answering(body, encoded(name)), { maxAnswerBytes })).toMatchObject({ outcome: 'ok' });
   });
 
   test('may grow to the limit, and no further', async () => {

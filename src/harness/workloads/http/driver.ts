@@ -75,6 +75,7 @@ export class HttpDriver implements Driver<NumberedAction> {
       clock,
       check: own?.check && httpCheck(own.check),
       watchBody: workload.allowErrors === true ? undefined : watchBody,
+      verifiesEncoding: own?.check === undefined,
       maxAnswerBytes,
       loop: tracer?.loop,
     };

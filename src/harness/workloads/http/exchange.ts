@@ -13,6 +13,7 @@ import type { HttpConnection, HttpConnections, Waiting } from './connections.ts'
 import type { BodyProblem, BodyWatcher } from './body-watcher.ts';
 import type { HttpCheck } from './check.ts';
 import { decompressed } from './decoding.ts';
+import { EncodingWatcher } from './encoding-watcher.ts';
 import type { Controller } from './http1/client.ts';
 import type { Http2Handler } from './http2/call.ts';
 import type { Outgoing } from './outgoing.ts';
@@ -37,6 +38,8 @@ export interface ExchangeContext {
   readonly check: HttpCheck | undefined;
   /** Is asked for each expected response with a status from 200 to 299. */
   readonly watchBody?: ((request: Outgoing, headers: HttpAnswer['headers']) => BodyWatcher | undefined) | undefined;
+  /** Decompresses bodies that no `check` receives, to see whether they are valid. Default false. */
+  readonly verifiesEncoding?: boolean;
   /** Limit for a body that `check` receives, as sent and decompressed. */
   readonly maxAnswerBytes: number;
 }
@@ -157,6 +160,9 @@ export class HttpExchange extends Timed implements Waiting, Http2Handler {
     this.#serverTiming = headers['server-timing']?.toString();
     if (status >= 200 && status < 300 && isExpected(this.#outgoing, status))
       this.#watcher = this.#context.watchBody?.(this.#outgoing, headers);
+    const encoding = this.#context.verifiesEncoding === true ? headers['content-encoding'] : undefined;
+    if (encoding !== undefined && status !== PARTIAL_CONTENT && isExpected(this.#outgoing, status))
+      this.#watcher = new EncodingWatcher(String(encoding), this.#context.maxAnswerBytes, this.#watcher);
     if (this.#context.check === undefined && status < 300) return;
     this.#headers = { ...headers };
     if (!isExpected(this.#outgoing, status)) this.#explanation = status < 400 ? undefined : new KeptBody(EXPLANATION_BYTES);
