@@ -15,6 +15,11 @@ export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
     reason: 'some kernels of CI machines have no IPv6',
   },
   {
+    file: 'src/harness/workloads/host-addresses.test.ts',
+    name: /on the loopback network/,
+    reason: 'macOS has only one loopback address',
+  },
+  {
     file: 'test/e2e/observe/jaeger.long.test.ts',
     name: /over otlp/,
     reason: "conda-forge's Jaeger is too old to take OTLP; the workflow `stack` tests that",

@@ -113,7 +113,7 @@ function bareSocket({ hostname: host, port }: URL, build: () => string): Send {
 }
 
 function parsingClient({ origin }: URL, shared: SharedHttp): Send {
-  const options = { origin, http2: false, tls: undefined, socketPath: undefined };
+  const options = { origin, http2: false, tls: undefined, socketPath: undefined, clock };
   const client = new Http1Client({ origin, clock, connector: (onread) => connectorOf(options, onread), onMade: ignore });
   let onEnd = ignore;
   const handler: RequestHandler = {

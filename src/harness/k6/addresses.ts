@@ -2,10 +2,13 @@
 // started listens on others.
 
 import { isIP } from 'node:net';
-import { isLoopback } from '../../runtime/loopback.ts';
+import { isLoopback, unbracketed } from '../../runtime/loopback.ts';
 import { inTurn, servicesOf } from '../workloads/addresses.ts';
 import type { SharedContext } from '../workloads/driver.ts';
 import { portOf } from '../workloads/http/redirect-scope.ts';
+import type { Detour } from '../workloads/http/transport.ts';
+import { chooseProxy } from './environment-proxy.ts';
+import type { ScriptOptions } from './options.ts';
 
 /** Limit on remembered origins. A script may make a new host name for each request. */
 const MAX_ORIGINS = 1_000;
@@ -15,33 +18,52 @@ interface Reporter {
   refuse(problem: string): Error;
 }
 
+export interface ScriptRoute {
+  /** The origin to connect to. */
+  readonly origin: string;
+  readonly detour: Detour | undefined;
+}
+
 export class ScriptAddresses {
   readonly #services: Readonly<Record<string, string>>;
   readonly #hosts: Readonly<Record<string, string>>;
-  readonly #routes = new Map<string, () => string>();
+  readonly #prefersFirstAddress: boolean;
+  readonly #routes = new Map<string, () => ScriptRoute>();
   /** The address on this machine that goes to the default service, because no service is known to have its port. */
   #guessed: string | undefined;
 
-  /**
-   * @param services the service for each 'host:port' or 'host' of the script, as the scenario has named them
-   * @param hosts the script's option `hosts`
-   */
-  constructor(services: Readonly<Record<string, string>>, hosts: Readonly<Record<string, string>>) {
+  /** @param services the service for each 'host:port' or 'host' of the script, as the scenario has named them */
+  constructor(services: Readonly<Record<string, string>>, { hosts, dns }: Pick<ScriptOptions, 'hosts' | 'dns'>) {
     this.#services = services;
     this.#hosts = hosts;
+    this.#prefersFirstAddress = dns.select === 'first';
   }
 
-  /** Returns the origin to connect to. The members of a service take turns. */
-  route(url: URL, system: SharedContext, reporter: Reporter): string {
-    let route = this.#routes.get(url.origin);
+  /** Returns where to connect. The members of a service take turns. As in k6, gRPC uses no proxy. */
+  route(url: URL, system: SharedContext, reporter: Reporter, protocol: 'http' | 'grpc' = 'http'): ScriptRoute {
+    const key = protocol === 'http' ? url.origin : `${protocol} ${url.origin}`;
+    let route = this.#routes.get(key);
     if (route === undefined) {
-      const members = this.#membersFor(url, system, reporter);
-      route = inTurn(
-        members === undefined ? [this.#outsideOrigin(url, reporter)] : members.map((member) => `${url.protocol}//${member}`),
-      );
-      if (this.#routes.size < MAX_ORIGINS) this.#routes.set(url.origin, route);
+      route = inTurn(this.#listRoutes(url, system, reporter, protocol));
+      if (this.#routes.size < MAX_ORIGINS) this.#routes.set(key, route);
     }
     return route();
+  }
+
+  #listRoutes(url: URL, system: SharedContext, reporter: Reporter, protocol: 'http' | 'grpc'): ScriptRoute[] {
+    const members = this.#membersFor(url, system, reporter);
+    if (members !== undefined) {
+      // A member must show a certificate for the name in the script.
+      const isNamed = url.protocol === 'https:' && isIP(unbracketed(url.hostname)) === 0;
+      const detour = isNamed ? { id: `name ${url.hostname}`, serverName: url.hostname } : undefined;
+      return members.map((member) => ({ origin: `${url.protocol}//${member}`, detour }));
+    }
+    if (url.protocol === 'https:') reporter.note("the script's requests over TLS use HTTP/1.1, where k6 prefers HTTP/2");
+    const proxy = protocol === 'http' ? findProxy(url, system, reporter) : undefined;
+    // The proxy looks the host up, so the option `hosts` does not apply.
+    if (proxy !== undefined) return [{ origin: url.origin, detour: { id: 'proxy', proxy } }];
+    const detour = this.#prefersFirstAddress ? { id: 'first address', prefersFirstAddress: true } : undefined;
+    return [{ origin: this.#outsideOrigin(url, reporter), detour }];
   }
 
   #membersFor(url: URL, system: SharedContext, reporter: Reporter): readonly string[] | undefined {
@@ -86,7 +108,6 @@ export class ScriptAddresses {
 
   /** Applies the option `hosts`. */
   #outsideOrigin(url: URL, reporter: Reporter): string {
-    if (url.protocol === 'https:') reporter.note("the script's requests over TLS use HTTP/1.1, where k6 prefers HTTP/2");
     const port = portOf(url);
     const wildcard = Object.keys(this.#hosts).find(
       (key) => key.startsWith('*') && [url.hostname, `${url.hostname}:${port}`].some((each) => each.endsWith(key.slice(1))),
@@ -99,4 +120,14 @@ export class ScriptAddresses {
     if (isIP(target) !== 0 && wildcard === undefined) return url.origin;
     throw reporter.refuse(`for https://${url.host}, options.hosts must name the host itself, and an IP address without a port`);
   }
+}
+
+/** Returns the proxy that the environment names for a URL. The scenario's own `proxy` or `socketPath` takes precedence. */
+function findProxy(url: URL, { clients }: SharedContext, reporter: Reporter): string | undefined {
+  if ((clients?.http?.proxy ?? clients?.http?.socketPath) !== undefined) return undefined;
+  const choice = chooseProxy(url, process.env);
+  if (choice.kind === 'direct') return undefined;
+  if (choice.kind === 'unusable') throw reporter.refuse(choice.problem);
+  reporter.note(`the script's requests go through the proxy of ${choice.variable}, unless NO_PROXY names their host`);
+  return choice.url;
 }

@@ -42,6 +42,6 @@ test('what changes neither the requests nor their addresses gets a note', async 
   ]);
 });
 
-test.each(["{ dns: { select: 'roundRobin' } }", '{ tlsVersion: http.TLS_1_2 }'])('%s is refused', async (options) => {
-  await expect(load(options)).rejects.toThrow(/options\.\w+ is not available/);
+test.each(["{ dns: { policy: 'onlyIPv6' } }", '{ tlsVersion: http.TLS_1_2 }'])('%s is refused', async (options) => {
+  await expect(load(options)).rejects.toThrow(/options\.[\w.]+ is not available/);
 });

@@ -37,6 +37,16 @@ const schema = z.object({
   batch: count(20),
   batchPerHost: count(6),
   discardResponseBodies: flag,
+  dns: z
+    .preprocess(
+      parseDns,
+      z.object({
+        select: z.enum(['first', 'random', 'roundRobin'], "must be 'first', 'random' or 'roundRobin'").optional(),
+        policy: z.string('must be text').optional(),
+        ttl: z.unknown().optional(),
+      }),
+    )
+    .default({}),
   handleSummaryTimeout: duration('120s'),
   hosts: z
     .record(
@@ -98,14 +108,13 @@ const VARIABLES_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['K6_NEW_MACHINE_READABLE_SUMMARY', 'the summary keeps the format of earlier k6 versions'],
 ]);
 
-const RESOLVING = "each new connection asks the system's resolver, and prefers its first address";
+const RESOLVING = "each new connection asks the system's resolver, and prefers the IP version that it puts first";
 const MISSING: ReadonlyMap<string, string> = new Map([
   ...['blacklistIPs', 'blockHostnames'].map((name) => [name, 'remove the requests to these hosts from the script'] as const),
   ...['executionSegment', 'executionSegmentSequence'].map((name) => [name, '--agents divides a load among machines'] as const),
   ...['tlsVersion', 'tlsCipherSuites'].map(
     (name) => [name, "remove it: Node's flags, such as NODE_OPTIONS=--tls-max-v1.2, choose versions and ciphers"] as const,
   ),
-  ['dns', `${RESOLVING}; remove select and policy, or name an address in the option hosts`],
   ['localIPs', '--agents sends the load from several machines'],
   ['paused', 'remove it, because a run cannot start paused'],
   ['tlsAIAFetch', 'remove it, and name a file with the missing certificates in NODE_EXTRA_CA_CERTS'],
@@ -143,10 +152,9 @@ export function describeIgnoredVariables(variables: Readonly<Record<string, stri
     .map(([name, advice]) => `${name} has no effect here; ${advice}`);
 }
 
-/** Whether the option `dns` asks for no more than one address, so that it changes only how often names are looked up. */
-function needsOneAddress(dns: unknown): boolean {
-  const { select = 'first', policy = 'any' } = dns as WrittenOptions;
-  return typeof dns === 'object' && select === 'first' && !String(policy).includes('IPv6');
+/** Reads the text form of the option `dns`, such as 'ttl=5m,select=first' in K6_DNS. */
+function parseDns(dns: unknown): unknown {
+  return typeof dns === 'string' ? Object.fromEntries(dns.split(',').map((pair) => pair.split('=', 2))) : dns;
 }
 
 /** Returns the options with their defaults, and adds sentences to `problems` and `notes`. */
@@ -155,14 +163,17 @@ export function readOptions(written: WrittenOptions, problems: string[], notes: 
   for (const [name, value] of given) {
     const advice = MISSING.get(name);
     const isSet = value !== false && value !== '' && !(typeof value === 'object' && Object.keys(value as object).length === 0);
-    if (name === 'dns' && needsOneAddress(value)) notes.push(`options.dns has no effect here: ${RESOLVING}`);
-    else if (advice !== undefined && isSet) problems.push(`options.${name} is not available; ${advice}`);
+    if (advice !== undefined && isSet) problems.push(`options.${name} is not available; ${advice}`);
     else if (WITHOUT_EFFECT.includes(name) && isSet) notes.push(`options.${name} has no effect here; you can remove it`);
     else if (!KNOWN.includes(name))
       notes.push(`options.${name} is not an option of k6, and has no effect${didYouMean(name, KNOWN)}`);
   }
   const parsed = schema.safeParse(Object.fromEntries(given));
   problems.push(...(parsed.error?.issues ?? []).map(({ path, message }) => `options.${path.join('.')} ${message}`));
+  const { policy, ttl } = parsed.data?.dns ?? {};
+  if (policy?.includes('IPv6') === true)
+    problems.push(`options.dns.policy is not available; ${RESOLVING}. Name an address in the option hosts`);
+  else if ((policy ?? ttl) !== undefined) notes.push(`options.dns has no effect here, apart from select: ${RESOLVING}`);
   return parsed.data ?? defaultOptions();
 }
 

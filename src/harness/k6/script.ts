@@ -77,7 +77,7 @@ export class LoadedScript extends SharedState {
     const further = summarised.filter((name) => !series.some((each) => each.name === name));
     const all = [...series, ...further.map((name) => parseSeries(name, this.metrics))];
     this.series = new SeriesIndex(all, settings.outputs.length > 0);
-    this.addresses = new ScriptAddresses(addresses, this.options.hosts);
+    this.addresses = new ScriptAddresses(addresses, this.options);
     this.maxUsers = Math.max(...this.loads.map(({ firstUser, users }) => firstUser + users));
     const summaryStats = this.hasSummary ? this.options.summaryTrendStats : undefined;
     this.users = new UserPool(this, this.loads);

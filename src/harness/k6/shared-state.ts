@@ -37,7 +37,7 @@ export class SharedState {
   /** The value of `exec.test.options`. */
   consolidatedOptions: WrittenOptions = {};
   series = new SeriesIndex([]);
-  addresses = new ScriptAddresses({}, {});
+  addresses = new ScriptAddresses({}, { hosts: {}, dns: {} });
   maxUsers = 0;
   hasSummary = false;
 

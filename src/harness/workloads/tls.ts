@@ -24,6 +24,9 @@ export function defaultSecureContext(): SecureContext {
 
 /** Readable message of an error. OpenSSL's own messages contain names of source files. */
 export function plainMessage(error: Error & { readonly code?: unknown; readonly reason?: unknown }): string {
+  // Node reports the failures at all addresses of a name in one error without a message.
+  if (error instanceof AggregateError && error.message === '')
+    return (error.errors as Error[]).map(plainMessage).toSorted().join('; ');
   const { code, message, reason } = error;
   return typeof code === 'string' && code.startsWith('ERR_SSL_') && typeof reason === 'string' ? reason : message;
 }

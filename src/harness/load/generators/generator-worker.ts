@@ -39,6 +39,7 @@ import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import { TagFilters } from '../statistics/tags/tag-filters.ts';
 import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
+import { describeHostAddresses } from '../../workloads/host-addresses.ts';
 import { followMovedPorts } from './moved-ports.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
@@ -331,7 +332,7 @@ class GeneratorHost {
     this.#sendPoints();
     const histories = this.#history.files.map(({ path }) => path);
     const notes = [...(this.#drivers.byLoad?.values() ?? [])].flatMap((driver) => driver.notes?.() ?? []);
-    this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes });
+    this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes: [...notes, ...describeHostAddresses()] });
   }
 
   #elapsedMs(): number {

@@ -4,6 +4,7 @@ import { servicesOf } from '../addresses.ts';
 import { SharedHttp } from '../clients/shared-http.ts';
 import type { KnownMember, SharedContext } from '../driver.ts';
 import type { HttpConnections } from '../http/connections.ts';
+import type { Detour } from '../http/transport.ts';
 import type { ClientContext } from './client.ts';
 
 interface Place {
@@ -56,11 +57,11 @@ export class PinnedHttp extends SharedHttp {
     this.#pin = pin;
   }
 
-  override connectionsTo(origin: string): HttpConnections {
+  override connectionsTo(origin: string, detour?: Detour): HttpConnections {
     // With `socketPath`, every request goes to that socket, whichever member its URL names.
     if (this.transport.options.socketPath === undefined)
       this.#pin.isUsed ||= origin === URL.parse(`http://${this.#pin.address}`)?.origin;
-    return super.connectionsTo(origin);
+    return super.connectionsTo(origin, detour);
   }
 }
 

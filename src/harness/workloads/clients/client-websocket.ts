@@ -62,7 +62,7 @@ export class ClientWebSocket implements FlowWebSocket {
     this.#headers = headers;
     this.#options = options;
     this.#name = options.name ?? nameWebSocket(url);
-    this.#connector = new UpgradeConnector(shared, url, headers['host']);
+    this.#connector = new UpgradeConnector(shared, url);
     const { createConnection } = this.#connector;
     try {
       this.#connection = new Connection(this.#address, protocols, { headers, maxPayload, createConnection }, heartbeat);

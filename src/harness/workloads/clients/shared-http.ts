@@ -8,7 +8,7 @@ import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
 import { createRedirectScope, type RedirectScope } from '../http/redirect-scope.ts';
 import { Sites } from '../http/sites.ts';
-import { HttpTransport } from '../http/transport.ts';
+import { type Detour, HttpTransport } from '../http/transport.ts';
 import type { LoginSession } from './login/session.ts';
 import { unsendable } from './request-error.ts';
 import { RequestCache } from './request-cache.ts';
@@ -110,8 +110,8 @@ export class SharedHttp {
   }
 
   /** Returns the connection pool of an origin. Every request calls this, so a subclass can see where requests go. */
-  connectionsTo(origin: string): HttpConnections {
-    return this.transport.connectionsTo(origin);
+  connectionsTo(origin: string, detour?: Detour): HttpConnections {
+    return this.transport.connectionsTo(origin, detour);
   }
 
   close(): void {

@@ -2,6 +2,8 @@
 
 import type { Socket } from 'node:net';
 import type { ClientOptions } from 'ws';
+import { toConnectOptions } from '../http/connector.ts';
+import type { Detour } from '../http/transport.ts';
 import type { SharedHttp } from './shared-http.ts';
 
 export class UpgradeConnector {
@@ -12,12 +14,12 @@ export class UpgradeConnector {
   #times: { connectMs?: number; tlsMs?: number } = {};
 
   /** @param url with http: or https: */
-  constructor({ context: { clock }, transport }: SharedHttp, url: URL, host: string = url.host) {
-    const { origin, hostname, protocol, port } = url;
+  constructor({ context: { clock }, transport }: SharedHttp, url: URL, detour?: Detour) {
+    const { origin, protocol } = url;
     const connect = (_: unknown, done: (error: Error | null, socket: Socket | null) => void): void => {
       const startMs = clock.now();
       this.#connecting = transport
-        .connectorForUpgrade(origin)({ host, hostname: hostname.replace(/^\[|\]$/g, ''), protocol, port }, (error, socket) => {
+        .connectorForUpgrade(origin, detour)(toConnectOptions(origin), (error, socket) => {
           this.#connecting = undefined;
           if (error === null && protocol === 'https:') this.#times.tlsMs = clock.now() - startMs - (this.#times.connectMs ?? 0);
           done(error, socket);

@@ -1,6 +1,7 @@
 // The HTTP connections of one virtual user.
 
 import type { HttpConnections } from '../http/connections.ts';
+import { type Detour, namePool } from '../http/transport.ts';
 import type { SharedHttp } from './shared-http.ts';
 
 export class UserConnections {
@@ -11,9 +12,10 @@ export class UserConnections {
     this.#shared = shared;
   }
 
-  connectionsTo(origin: string): HttpConnections {
-    let connections = this.#byOrigin.get(origin);
-    if (connections === undefined) this.#byOrigin.set(origin, (connections = this.#shared.connectionsTo(origin).fork()));
+  connectionsTo(origin: string, detour?: Detour): HttpConnections {
+    const key = namePool(origin, detour);
+    let connections = this.#byOrigin.get(key);
+    if (connections === undefined) this.#byOrigin.set(key, (connections = this.#shared.connectionsTo(origin, detour).fork()));
     return connections;
   }
 

@@ -4,6 +4,8 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { adviseOnTrust } from '../../../runtime/certificate-trust.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { unbracketed } from '../../../runtime/loopback.ts';
+import type { HostAddresses } from '../host-addresses.ts';
 import { plainMessage, type TlsClientOptions } from '../tls.ts';
 import { ConnectionError } from '../../../runtime/http2/connection-error.ts';
 import { Http2Session } from '../../../runtime/http2/client/session.ts';
@@ -16,6 +18,8 @@ export interface GrpcConnectionOptions {
   /** TLS options, or undefined for no TLS. */
   readonly tls: TlsClientOptions | undefined;
   readonly clock: Clock;
+  /** The addresses over which connections are spread, if there are any. */
+  readonly addresses: HostAddresses | undefined;
   readonly onReady: (connection: GrpcConnection) => void;
   /** Called when a stream has ended, or the server has changed its limit. */
   readonly onRoom: (connection: GrpcConnection) => void;
@@ -178,10 +182,8 @@ export class GrpcConnection {
   }
 
   #connect(): Socket {
-    const { endpoint, tls, clock } = this.#options;
-    const { hostname, port } = new URL(`http://${endpoint}`);
-    // Remove the brackets around an IPv6 address, which only URLs have. A URL omits the port if it is the default.
-    const address = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 80 : Number(port) };
+    const { endpoint, tls, clock, addresses } = this.#options;
+    const address = { ...parseEndpoint(endpoint), ...(addresses !== undefined && { lookup: addresses.lookup }) };
     const socket =
       tls === undefined
         ? connectTcp(address)
@@ -193,6 +195,7 @@ export class GrpcConnection {
             // TLS does not allow an IP address as the server name. The certificate is still checked against the address.
             ...((tls.serverName !== undefined || isIP(address.host) === 0) && { servername: tls.serverName ?? address.host }),
           });
+    addresses?.watch(socket);
     socket.once('connect', () => (this.#connectedMs = clock.now()));
     socket.once('secureConnect', () => (this.#securedMs = clock.now()));
     return socket.setNoDelay();
@@ -222,10 +225,16 @@ export class GrpcConnection {
   }
 }
 
+/** @param endpoint host:port */
+export function parseEndpoint(endpoint: string): { readonly host: string; readonly port: number } {
+  const { hostname, port } = new URL(`http://${endpoint}`);
+  // A URL omits the port if it is the default.
+  return { host: unbracketed(hostname), port: port === '' ? 80 : Number(port) };
+}
+
 /** Adds advice to errors of TLS. The reports cannot do that, because a failed call has only a gRPC status as its code. */
 function describeSocketError(error: NodeJS.ErrnoException): string {
   if (error.message.includes('wrong version number')) return 'the server does not speak TLS there: leave out tls (--tls)';
-  // Fall back to the code, because Node's error for a host name with several addresses has no message.
   const message = plainMessage(error) || error.code || error.name;
   const advice = adviseOnTrust(error.code ?? '');
   // Node's own advice follows a semicolon, and names a flag of Node.

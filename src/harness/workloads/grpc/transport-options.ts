@@ -14,8 +14,8 @@ export interface GrpcTransportOptions {
   /** Folders to search for imported .proto files, before the file's own folder and the working directory. */
   readonly importPaths?: readonly string[];
   /**
-   * Connections from each generator to each endpoint. Default: one, or as many as calls need.
-   * @remarks A call uses the least busy one, so calls that do not overlap all use the same.
+   * Connections from each generator to each endpoint. Default: one for each address, or as many as calls need.
+   * @remarks A call uses the least busy one, so calls that do not overlap all use the same, unless the host has several addresses.
    */
   readonly connections?: number;
   /** Enables TLS. `true` trusts the default certificate authorities. Default false. */

@@ -7,17 +7,15 @@ import { Http1Client } from './http1/client.ts';
 import type { RequestText } from './http1/request-text.ts';
 import type { Http2Handler } from './http2/call.ts';
 import { Http2Client } from './http2/client.ts';
-import { type Connector, connectorOf, type ConnectorOptions } from './connector.ts';
+import { type Connector, connectorOf, type ConnectorOptions, findServerAddresses } from './connector.ts';
 import { IdleCloses } from './idle-closes.ts';
 import type { Outgoing } from './outgoing.ts';
 
-export interface HttpConnectionOptions extends ConnectorOptions {
-  readonly clock: Clock;
-}
-
-export interface HttpConnectionsOptions extends HttpConnectionOptions {
+export interface HttpConnectionsOptions extends ConnectorOptions {
   /** Limit for the number of connections, >= 1. Undefined: no limit. */
   readonly maxConnections: number | undefined;
+  /** Whether the pool belongs to one virtual user. Default false. */
+  readonly isOfOneUser?: boolean;
 }
 
 export interface Waiting {
@@ -52,9 +50,9 @@ export class HttpConnections {
     this.idleCloses = idleCloses;
   }
 
-  /** Returns an empty pool for the same server. The pools share their options, and what is known about the server. */
+  /** Returns an empty pool for one user of the same server. The pools share their options, and what is known about the server. */
   fork(): HttpConnections {
-    return new HttpConnections(this.#options, this.idleCloses);
+    return new HttpConnections({ ...this.#options, isOfOneUser: true }, this.idleCloses);
   }
 
   /** Calls `request.connected`, at once if a slot is free or a new connection is allowed. */
@@ -116,11 +114,26 @@ export class HttpConnections {
       // If the server cannot be reached, allow the connection its full number of concurrent requests, so that the requests fail
       // together and not one after another.
       const room = streams === undefined ? (this.#streams ?? MAX_STREAMS) : Math.max(1, Math.min(MAX_STREAMS, streams));
+      if (streams !== undefined && this.#streams === undefined) this.#coverAddresses(room);
       if (streams !== undefined) this.#streams = room;
       this.#resize(connection, room);
       this.#made(connection);
     },
   };
+
+  /** Makes an HTTP/2 connection for each address of the server, because one connection could carry the whole load to one address. */
+  #coverAddresses(room: number): void {
+    const { maxConnections, isOfOneUser = false } = this.#options;
+    if (maxConnections !== undefined || isOfOneUser) return;
+    const count = findServerAddresses(this.#options)?.count ?? 1;
+    while (this.#all.size < count) {
+      const connection = new HttpConnection(this.#options, this.idleCloses, this.#events);
+      connection.room = 0;
+      this.#all.add(connection);
+    }
+    // Hand out the slots in turns, so that even a light load reaches every connection.
+    for (let slots = 1; slots <= room; slots++) for (const each of this.#all) if (each.room < slots) this.#resize(each, slots);
+  }
 
   #resize(connection: HttpConnection, room: number): void {
     for (; connection.room < room; connection.room++) this.giveBack(connection);
@@ -182,7 +195,7 @@ export class HttpConnection {
   #bytesRead = 0;
   #bytesWritten = 0;
 
-  constructor(options: HttpConnectionOptions, idleCloses: IdleCloses, { onMade, onStreamLimit }: ConnectionEvents) {
+  constructor(options: ConnectorOptions, idleCloses: IdleCloses, { onMade, onStreamLimit }: ConnectionEvents) {
     const { origin, clock, http2 } = options;
     this.#clock = clock;
     this.#idleCloses = idleCloses;

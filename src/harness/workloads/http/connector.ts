@@ -3,7 +3,9 @@
 import { request } from 'node:http';
 import { connect as connectTcp, type OnReadOpts, type Socket } from 'node:net';
 import type { buildConnector } from 'undici';
+import type { Clock } from '../../../runtime/clock.ts';
 import { unbracketed } from '../../../runtime/loopback.ts';
+import { findHostAddresses, type HostAddresses } from '../host-addresses.ts';
 import { defaultSecureContext, type TlsClientOptions } from '../tls.ts';
 import { proxyHeaders } from './proxy.ts';
 import { createConnector } from './undici-parts.ts';
@@ -11,6 +13,7 @@ import { createConnector } from './undici-parts.ts';
 export interface ConnectorOptions {
   /** Origin of the server, such as http://127.0.0.1:8080. */
   readonly origin: string;
+  readonly clock: Clock;
   /** Uses HTTP/2, without negotiation if there is no TLS. */
   readonly http2: boolean;
   /** TLS options. Undefined means that the default certificate authorities are trusted. */
@@ -21,6 +24,10 @@ export interface ConnectorOptions {
   readonly hosts?: Readonly<Record<string, string>> | undefined;
   /** URL of an HTTP proxy. */
   readonly proxy?: string | undefined;
+  /** Name for TLS, if `tls` has none. Default: the origin's host. A Host header never changes it. */
+  readonly serverName?: string | undefined;
+  /** Prefers the resolver's first address for every connection. Default: the addresses of a name take turns. */
+  readonly prefersFirstAddress?: boolean | undefined;
   /** Asks a proxy for a tunnel even without TLS or HTTP/2, as a WebSocket needs. */
   readonly needsTunnel?: boolean;
 }
@@ -36,20 +43,25 @@ export function connectorOf(given: ConnectorOptions, onread?: OnReadOpts): Conne
   const { origin, http2, tls, socketPath, hosts, proxy, needsTunnel = false } = given;
   const isSecure = origin.startsWith('https:');
   const isTunnel = proxy !== undefined && (isSecure || http2 || needsTunnel);
+  const addresses = findServerAddresses(given);
+  const servername = tls?.serverName ?? given.serverName;
   const build = createConnector({
     timeout: 0,
+    ...(addresses !== undefined && { lookup: addresses.lookup }),
     ...(onread !== undefined && !isTunnel && { onread }),
     allowH2: http2,
     preferH2: http2,
     ...(http2 && !isSecure && { useH2c: true }),
     ...(socketPath !== undefined && { socketPath }),
     ...(isSecure && { secureContext: tls?.context ?? defaultSecureContext() }),
-    ...(tls !== undefined && {
-      rejectUnauthorized: !tls.insecure,
-      ...(tls.serverName !== undefined && { servername: tls.serverName }),
-    }),
+    ...(tls !== undefined && { rejectUnauthorized: !tls.insecure }),
+    ...(isSecure && servername !== undefined && { servername }),
   }) as unknown as Connector;
-  const direct: Connector = http2 ? (options, callback) => build(options, demandingHttp2(callback)) : build;
+  const direct: Connector = (options, callback) => {
+    const socket = build(options, http2 ? demandingHttp2(callback) : callback);
+    addresses?.watch(socket);
+    return socket;
+  };
   if (hosts === undefined && proxy === undefined) return direct;
   const next = new URL(proxy ?? origin);
   const [hostname, port] = [addressOf(next, hosts), portOf(next)];
@@ -63,6 +75,14 @@ export function connectorOf(given: ConnectorOptions, onread?: OnReadOpts): Conne
     });
     return socket;
   };
+}
+
+/** Returns the addresses over which the connections are spread. Undefined if the options decide where they go. */
+export function findServerAddresses(options: ConnectorOptions): HostAddresses | undefined {
+  const { origin, clock, socketPath, hosts, proxy, prefersFirstAddress } = options;
+  if (socketPath !== undefined || proxy !== undefined || prefersFirstAddress === true) return undefined;
+  const url = new URL(origin);
+  return findHostAddresses(addressOf(url, hosts), portOf(url), clock);
 }
 
 function portOf({ port, protocol }: URL): string {

@@ -68,7 +68,8 @@ const proxy = proxyText.check(({ value, issues }) => {
   if (message !== undefined) issues.push({ code: 'custom', message, input: value.replace(/^(\w+:\/\/)?.*@/s, `$1${HIDDEN}@`) });
 });
 
-function findProxyProblem(url: string): string | undefined {
+/** Returns what is wrong with the URL of a proxy, without quoting it. */
+export function findProxyProblem(url: string): string | undefined {
   if (!url.startsWith('http://')) return MUST_BE_PROXY;
   // Refuse these characters before the '@'. These characters end the host part of a URL, so the password would be parsed as a
   // path or query, and not be masked.

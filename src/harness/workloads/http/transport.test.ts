@@ -3,24 +3,27 @@
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createServer as createH2cServer } from 'node:http2';
+import { createServer as createH2cServer, createSecureServer as createSecureH2Server } from 'node:http2';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, connect, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { WebSocketServer } from 'ws';
 import { exchangeLines } from '../../report/text/exchange-lines.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import type { Call } from '../action.ts';
 import { PinnedHttp } from '../checked/members.ts';
+import { openWebSocket } from '../clients/open-websocket.ts';
 import { clientsOptions } from '../clients/options.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ShownRequest } from '../measures.ts';
 import type { Answer } from '../operation.ts';
 import { contextOf, driverOf } from '../testing/driver-of.ts';
 import { flowOf } from '../testing/flow-of.ts';
-import { closedPort } from '../testing/servers.ts';
+import { closedPort, sendOnce } from '../testing/servers.ts';
 import type { HttpTransportOptions } from './transport-options.ts';
 
 const TESTING = join(import.meta.dirname, '../testing');
@@ -188,6 +191,47 @@ describe.each([
       Array(2).fill('  > proxy-authorization: Basic ***'),
     );
   });
+});
+
+describe.each([false, true])('with http2: %s, a Host header', (http2) => {
+  async function sendWithHost(host: string, name: string, more: object = {}): Promise<[string, unknown[]]> {
+    const names: unknown[] = [];
+    const server = createSecureH2Server({ key: PEM, cert: PEM, allowHTTP1: true }, ({ socket, headers }, response) => {
+      names.push((socket as TLSSocket).servername, headers.host ?? headers[':authority']);
+      response.end();
+    });
+    const url = `https://${name}:${await listen(server)}/`;
+    const answer = await sendOnce({
+      kind: 'http',
+      url,
+      http2,
+      headers: { Host: host },
+      hosts: { [name]: '127.0.0.1' },
+      tls: { ...tls, ...more },
+    });
+    return [answer.outcome === 'ok' ? 'ok' : answer.code, names];
+  }
+
+  test('does not change the name that TLS sends and checks', async () => {
+    expect(await sendWithHost('other.test', 'server.test')).toEqual(['ok', ['server.test', 'other.test']]);
+    expect(await sendWithHost('server.test', 'other.test')).toEqual(['ERR_TLS_CERT_ALTNAME_INVALID', []]);
+  });
+
+  test('does not override tls.serverName', async () => {
+    expect(await sendWithHost('a.test', 'b.test', { serverName: 'server.test' })).toEqual(['ok', ['server.test', 'a.test']]);
+  });
+});
+
+test('a Host header does not change the name that TLS checks for a WebSocket', async () => {
+  const server = createSecureServer({ key: PEM, cert: PEM });
+  new WebSocketServer({ server }).on('error', () => {});
+  const url = `wss://127.0.0.1:${await listen(server)}/`;
+  const headers = { host: 'other.test' };
+  expect(await sendOnce({ kind: 'websocket', url, headers, tls })).toMatchObject({ outcome: 'ok' });
+  const flow = await flowOf(({ http }) => openWebSocket(http, url, { headers }), {
+    clients: clientsOptions.parse({ http: { tls } }),
+  });
+  expect(await flow.as()).toMatchObject({ outcome: 'ok' });
 });
 
 test('a request through socketPath does not count as a read of the member that its URL names', () => {

@@ -5,8 +5,19 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { DeadlineLists, type Deadlines, type Timed } from '../../../runtime/deadlines.ts';
 import { type PemTexts, type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { HttpConnections } from './connections.ts';
-import { type Connector, connectorOf } from './connector.ts';
+import { type Connector, connectorOf, type ConnectorOptions } from './connector.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
+
+/** Changes how the connections to an origin are made. Requests with different detours never share a connection. */
+export interface Detour extends Pick<ConnectorOptions, 'proxy' | 'serverName' | 'prefersFirstAddress'> {
+  /** A text that only equal detours share. */
+  readonly id: string;
+}
+
+/** Returns the key of a connection pool. */
+export function namePool(origin: string, detour: Detour | undefined): string {
+  return detour === undefined ? origin : `${origin} ${detour.id}`;
+}
 
 /** Holds the connection pools by origin. Connections are made on demand. */
 export class HttpTransport {
@@ -44,37 +55,25 @@ export class HttpTransport {
     this.#tlsByOrigin.set(origin, texts && tlsOptionsAt(origin, this.options.tls ?? { insecure: false }, texts));
   }
 
-  connectionsTo(origin: string): HttpConnections {
-    let connections = this.#connectionsByOrigin.get(origin);
+  connectionsTo(origin: string, detour?: Detour): HttpConnections {
+    const key = namePool(origin, detour);
+    let connections = this.#connectionsByOrigin.get(key);
     if (connections === undefined) {
-      const { http2 = false, socketPath, hosts, proxy, connections: maxConnections } = this.options;
-      connections = new HttpConnections({
-        origin,
-        clock: this.#clock,
-        http2,
-        tls: this.#tlsByOrigin.get(origin) ?? this.#tls,
-        socketPath,
-        hosts,
-        proxy,
-        maxConnections,
-      });
-      this.#connectionsByOrigin.set(origin, connections);
+      connections = new HttpConnections({ ...this.#connectorOptions(origin, detour), maxConnections: this.options.connections });
+      this.#connectionsByOrigin.set(key, connections);
     }
     return connections;
   }
 
   /** Returns a function that opens a connection outside the pools, for a request that upgrades it to another protocol. */
-  connectorForUpgrade(origin: string): Connector {
-    const { socketPath, hosts, proxy } = this.options;
-    return connectorOf({
-      origin,
-      http2: false,
-      tls: this.#tlsByOrigin.get(origin) ?? this.#tls,
-      socketPath,
-      hosts,
-      proxy,
-      needsTunnel: true,
-    });
+  connectorForUpgrade(origin: string, detour?: Detour): Connector {
+    return connectorOf({ ...this.#connectorOptions(origin, detour), http2: false, needsTunnel: true });
+  }
+
+  #connectorOptions(origin: string, detour: Detour | undefined): ConnectorOptions {
+    const { http2 = false, socketPath, hosts, proxy } = this.options;
+    const tls = this.#tlsByOrigin.get(origin) ?? this.#tls;
+    return { ...detour, origin, clock: this.#clock, http2, tls, socketPath, hosts, proxy: detour?.proxy ?? proxy };
   }
 
   /** Returns the deadline list for this timeout. The list uses a single timer for all requests that have this timeout. */

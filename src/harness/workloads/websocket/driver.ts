@@ -1,7 +1,9 @@
 // Carries out operations on the WebSocket of each virtual user.
 
+import type { LookupFunction } from 'node:net';
 import type { ClientOptions } from 'ws';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { unbracketed } from '../../../runtime/loopback.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import { ScenarioError } from '../../options/options.ts';
@@ -10,6 +12,7 @@ import { inTurn, serversOf } from '../addresses.ts';
 import type { Driver, DriverContext, FailureListener } from '../driver.ts';
 import { failureOf } from '../function-errors.ts';
 import { findMissingValue, Hints } from '../hints.ts';
+import { findHostAddresses } from '../host-addresses.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED, DEADLINE_EXCEEDED } from '../http/answer.ts';
 import { withHeaders } from '../http/options.ts';
@@ -182,7 +185,11 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     const url = path === undefined ? this.#nextUrl() : new URL(this.#nextUrl()).origin + path;
     this.#hints.addMissingValue('connect', findMissingValue(url, headers));
     const traceparent = sentTraceparent(currentContext());
-    const options = { ...this.#options, headers: { ...(traceparent !== undefined && { traceparent }), ...headers } };
+    const options = {
+      ...this.#options,
+      ...this.#spread(url),
+      headers: { ...(traceparent !== undefined && { traceparent }), ...headers },
+    };
     const connection = new Connection(url, protocols, options, this.#written.heartbeat);
     this.#connections.set(user, (progress.connection = connection));
     // If the connection ends with unread messages, let operations receive those messages first. Once the messages are used up,
@@ -197,6 +204,17 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     if (this.#workload.operation !== 'receive') connection.dropUnread();
     progress.connect = { name: 'connect', outcome: 'ok', startMs: 0, durationMs: this.#context.clock.now() - startMs };
     return connection;
+  }
+
+  /** Returns the options with which the addresses of the URL's host take turns. */
+  #spread(url: string): ClientOptions & { readonly lookup?: LookupFunction } {
+    const { hostname, port, protocol } = new URL(url);
+    const addresses = findHostAddresses(unbracketed(hostname), port || (protocol === 'wss:' ? 443 : 80), this.#context.clock);
+    if (addresses === undefined) return {};
+    return {
+      lookup: addresses.lookup,
+      finishRequest: (request) => void request.once('socket', (socket) => addresses.watch(socket)).end(),
+    };
   }
 
   #messageOf(operation: NumberedAction): readonly [data: unknown, payload: string | Uint8Array] {

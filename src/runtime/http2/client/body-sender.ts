@@ -1,14 +1,7 @@
 // Sends request bodies as far as the server's flow-control windows allow. Source: RFC 9113, sections 5.2 and 6.9.
 
 import type { FrameWriter } from './frame-writer.ts';
-import {
-  DEFAULT_FRAME_BYTES,
-  DEFAULT_WINDOW_BYTES,
-  FLAG,
-  FRAME,
-  HTTP2_ERROR,
-  MAX_31_BITS,
-} from '../numbers.ts';
+import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW_BYTES, FLAG, FRAME, HTTP2_ERROR, MAX_31_BITS } from '../numbers.ts';
 import { ConnectionError } from '../connection-error.ts';
 import type { Http2Stream } from './stream.ts';
 

@@ -62,12 +62,19 @@ export class ScriptGrpcClient {
     const written = String(address).replace(/^dns:\/*/, '');
     const url = written.includes('/') ? null : URL.parse(`http://${written}${/:\d+$/.test(written) ? '' : ':443'}`);
     if (url === null) throw new TypeError(`the address of a gRPC server must be host:port, not '${shownUrl(written)}'`);
-    const routed = new URL(user.script.addresses.route(url, shared.context, user));
+    const { origin, detour } = user.script.addresses.route(url, shared.context, user, 'grpc');
+    const routed = new URL(origin);
     const tls =
       params.plaintext === true ? undefined : this.#tlsFor(params.authority?.replace(/:\d+$/, '') ?? url.hostname, params);
     const timeoutMs = parseK6Duration(params.timeout ?? SCRIPT_TIMEOUT_MS, 'the timeout of connect');
     this.close();
-    const options = { endpoint: `${routed.hostname}:${portOf(routed)}`, tls, connections: 1, clock };
+    const options = {
+      endpoint: `${routed.hostname}:${portOf(routed)}`,
+      tls,
+      connections: 1,
+      clock,
+      prefersFirstAddress: detour?.prefersFirstAddress,
+    };
     this.#server = { options, params, authority: params.authority ?? written };
     const channel = this.#channelTo(options);
     return user.block(async () => {

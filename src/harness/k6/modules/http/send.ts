@@ -18,6 +18,7 @@ import {
 } from '../../../workloads/http/redirect-rules.ts';
 import type { Sites } from '../../../workloads/http/sites.ts';
 import type { Answer } from '../../../workloads/operation.ts';
+import type { ScriptRoute } from '../../addresses.ts';
 import { findCertificate } from '../../tls-auth.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
 import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
@@ -63,7 +64,9 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
         message: describeInvalidUrl(request.url),
       };
     } else {
-      const outgoing = toOutgoing(user, host, request, url);
+      const headers = { ...request.headers };
+      const way = routeRequest(user, host, request, url, headers);
+      const outgoing = toOutgoing(user, host, request, url, headers, way);
       const body = request.responseType === 'none' ? 'never' : 'always';
       const options = {
         name,
@@ -73,7 +76,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
         stream: undefined,
         keepsBody: body,
       } as const;
-      hop = new Hop(shared, pools.connectionsTo(outgoing.origin), outgoing, options);
+      hop = new Hop(shared, pools.connectionsTo(way.origin, way.detour), outgoing, options);
       use.underWay.add(hop);
       answer = await hop.answer;
       use.underWay.delete(hop);
@@ -103,15 +106,16 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
   }
 }
 
-/** Returns the origin to connect to, and adds the headers Host, Authorization and Cookie. A WebSocket begins in the same way. */
+/** Returns where to connect, and adds the headers Host, Authorization and Cookie. A WebSocket begins in the same way. */
 export function routeRequest(
   user: ScriptUser,
   { shared }: UserHost,
   request: ScriptRequest,
   url: URL,
   headers: Record<string, string>,
-): string {
-  const origin = user.script.addresses.route(url, shared.context, user);
+): ScriptRoute {
+  const route = user.script.addresses.route(url, shared.context, user);
+  const { origin } = route;
   const { tlsAuth } = user.script.options;
   if (tlsAuth.length > 0 && url.protocol === 'https:')
     shared.transport.chooseCertificate(origin, () => findCertificate(tlsAuth, url.hostname, user));
@@ -120,22 +124,27 @@ export function routeRequest(
     headers['authorization'] ??= `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`;
   const cookies = cookieHeader(request, url);
   if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
-  return origin;
+  return route;
 }
 
-function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, url: URL): Outgoing {
+function toOutgoing(
+  user: ScriptUser,
+  { shared }: UserHost,
+  request: ScriptRequest,
+  url: URL,
+  headers: Readonly<Record<string, string>>,
+  { origin, detour }: ScriptRoute,
+): Outgoing {
   const { method, body = null, expected } = request;
-  const { shared } = host;
-  const headers = { ...request.headers };
-  const origin = routeRequest(user, host, request, url, headers);
+  const proxy = detour?.proxy;
   const expectStatus = (expected ?? ANY_STATUS).statuses;
   const path = writtenPath(request.url, url);
-  if (body === null && origin === url.origin && path === url.pathname)
+  if (body === null && proxy === undefined && origin === url.origin && path === url.pathname)
     return shared.plainRequest(user, method, url, headers, expectStatus);
   return new Outgoing({
     method,
     expectStatus,
-    transport: shared.transport.options,
+    transport: proxy === undefined ? shared.transport.options : { ...shared.transport.options, proxy },
     origin,
     path: path + url.search,
     headers,

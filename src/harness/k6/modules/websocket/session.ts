@@ -71,8 +71,8 @@ export class WebSocketSession {
     [this.#user, this.#host, this.#url, this.#startMs] = [user, host, url, host.clock.now()];
     this.#request = prepareRequest(user, { expected: null, request() {} }, 'GET', address, undefined, params);
     const { 'sec-websocket-protocol': offered = '', connection: _connection, ...headers } = this.#request.headers;
-    const origin = routeRequest(user, host, this.#request, url, headers);
-    this.#connector = new UpgradeConnector(host.shared, new URL(origin), headers['host']);
+    const { origin, detour } = routeRequest(user, host, this.#request, url, headers);
+    this.#connector = new UpgradeConnector(host.shared, new URL(origin), detour);
     this.response = { url: address, status: 0, headers: {}, body: '', error: '' };
     this.socket = new WebSocket(origin + url.pathname + url.search, [...protocols, ...(offered.match(/[^\s,]+/g) ?? [])], {
       headers: withUserAgent(headers),

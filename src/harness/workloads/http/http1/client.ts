@@ -1,7 +1,7 @@
 // An HTTP/1.1 client for one connection, with one request at a time and the same callbacks as undici. It exists for speed: it
 // reads into one buffer, and writes requests that were serialized in advance (docs/internals.md).
 
-import { isIP, type OnReadOpts, type Socket } from 'node:net';
+import type { OnReadOpts, Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { buildConnector } from 'undici';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -66,8 +66,6 @@ export class Http1Client implements Controller, AnswerListener {
   readonly #reader = new AnswerReader(this);
   #socket: Socket | undefined = undefined;
   #connecting: Socket | undefined = undefined;
-  /** The Host header for which the current TLS connection was opened. The server's certificate was checked against that name. */
-  #secureHost: string | undefined = undefined;
   #usableUntilMs = Infinity;
   #isIdle = false;
   /** The request in flight. It and `#handler` are undefined between requests. */
@@ -108,7 +106,7 @@ export class Http1Client implements Controller, AnswerListener {
 
   #begin(request: RequestText, traceparent: string | undefined, handler: RequestHandler): void {
     const isStale = this.#usableUntilMs !== Infinity && this.#options.clock.now() >= this.#usableUntilMs;
-    if (isStale || (this.#secureHost !== undefined && this.#secureHost !== request.host)) this.#hangUp();
+    if (isStale) this.#hangUp();
     this.#request = request;
     this.#handler = handler;
     const text = traceparent === undefined ? request.whole : `${request.head}traceparent: ${traceparent}\r\n${request.tail}`;
@@ -144,15 +142,7 @@ export class Http1Client implements Controller, AnswerListener {
 
   #open(request: RequestText, text: string, handler: RequestHandler): void {
     const { host, hostname, protocol, port } = new URL(this.#options.origin);
-    this.#secureHost = protocol === 'https:' ? request.host : undefined;
-    const name = unbracketed(this.#secureHost?.replace(/:\d+$/, '') ?? '');
-    const place = {
-      host,
-      hostname: unbracketed(hostname),
-      protocol,
-      port,
-      ...(name !== '' && isIP(name) === 0 && { servername: name }),
-    };
+    const place = { host, hostname: unbracketed(hostname), protocol, port };
     const made: buildConnector.Callback = (error, socket) => {
       if (this.#handler !== handler) return void socket?.destroy();
       this.#connecting = undefined;

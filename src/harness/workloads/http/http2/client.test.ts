@@ -32,9 +32,19 @@ async function listen(server: Server): Promise<Served> {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, server, sockets };
 }
 
-function serve(onStream: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => unknown, settings: Settings = {}): Promise<Served> {
+function serve(
+  onStream: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => unknown,
+  settings: Settings = {},
+): Promise<Served> {
   const server = createServer({ settings, maxSessionMemory: 1_000 });
-  server.on('stream', (stream: ServerHttp2Stream, headers) => void onStream(stream.on('error', () => {}), headers));
+  server.on(
+    'stream',
+    (stream: ServerHttp2Stream, headers) =>
+      void onStream(
+        stream.on('error', () => {}),
+        headers,
+      ),
+  );
   return listen(server);
 }
 

@@ -150,7 +150,15 @@ export class Http2Client {
         this.#goOn(carrier);
       },
     });
-    const carrier: Carrier = { socket, session, hasSettings: false, unconfirmedResets: 0, isDraining: false, error: undefined, resend: this.#enqueue };
+    const carrier: Carrier = {
+      socket,
+      session,
+      hasSettings: false,
+      unconfirmedResets: 0,
+      isDraining: false,
+      error: undefined,
+      resend: this.#enqueue,
+    };
     this.#carriers.add(carrier);
     const closed = (): void => this.#close(carrier, undefined);
     socket.on('data', (bytes: Buffer) => this.#receive(carrier, bytes));
