@@ -28,8 +28,9 @@ export function sizeOfField(name: string, value: string): number {
 }
 
 export class DynamicTable {
-  /** The entries, oldest first. */
-  readonly #entries: HeaderField[] = [];
+  /** The entries, oldest first. The first `#evicted` are gone, and are removed in batches, because `shift` is slow. */
+  #entries: HeaderField[] = [];
+  #evicted = 0;
   readonly #onEvict: ((field: HeaderField) => void) | undefined;
   #bytes = 0;
   #maxBytes = DEFAULT_TABLE_BYTES;
@@ -44,9 +45,9 @@ export class DynamicTable {
 
   /** Returns the entry with this index, in the index space that begins with the static table. */
   at(index: number): HeaderField | undefined {
-    return index <= STATIC_TABLE.length
-      ? STATIC_TABLE[index - 1]
-      : this.#entries[this.#entries.length + STATIC_TABLE.length - index];
+    if (index <= STATIC_TABLE.length) return STATIC_TABLE[index - 1];
+    const position = this.#entries.length + STATIC_TABLE.length - index;
+    return position < this.#evicted ? undefined : this.#entries[position];
   }
 
   /** Adds an entry. One that is larger than the table empties it. */
@@ -63,9 +64,12 @@ export class DynamicTable {
 
   #evict(): void {
     while (this.#bytes > this.#maxBytes) {
-      const oldest = this.#entries.shift() as HeaderField;
+      const oldest = this.#entries[this.#evicted++] as HeaderField;
       this.#bytes -= sizeOfField(oldest.name, oldest.value);
       this.#onEvict?.(oldest);
     }
+    if (this.#evicted <= this.#entries.length / 2) return;
+    this.#entries = this.#entries.slice(this.#evicted);
+    this.#evicted = 0;
   }
 }

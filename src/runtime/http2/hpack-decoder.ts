@@ -17,6 +17,16 @@ export const DEFAULT_HEADER_LIMITS: HeaderLimits = { maxHeaderBytes: 64 * 2 ** 1
 /** No valid length or index needs more than four continuation bytes, of seven bits each. */
 const MAX_INTEGER_SHIFT = 21;
 
+/** Limits on the strings that are remembered for the next block. */
+const MAX_RECENT_STRINGS = 32;
+const MAX_RECENT_BYTES = 256;
+
+interface RecentString {
+  /** The string as it was sent, with its length. */
+  readonly encoded: Uint8Array;
+  readonly text: string;
+}
+
 export function headersTooLarge(maxBytes: number): ConnectionError {
   return new ConnectionError(HTTP2_ERROR.enhanceYourCalm, `headers or a status message of more than ${maxBytes >> 10} KiB`);
 }
@@ -25,6 +35,12 @@ export class HpackDecoder {
   readonly #table = new DynamicTable();
   readonly #maxHeaderBytes: number;
   readonly #maxTableBytes: number;
+  /**
+   * The strings of the previous blocks, by their order in a block. Servers such as nginx repeat their headers in full in every
+   * response, and comparing them is much faster than decoding them.
+   */
+  readonly #recent: (RecentString | undefined)[] = [];
+  #strings = 0;
   #at = 0;
   #end = 0;
 
@@ -40,6 +56,7 @@ export class HpackDecoder {
   decode(bytes: Buffer, start: number, end: number): HeaderField[] {
     const fields: HeaderField[] = [];
     let size = 0;
+    this.#strings = 0;
     this.#at = start;
     this.#end = end;
     while (this.#at < end) {
@@ -78,12 +95,19 @@ export class HpackDecoder {
   }
 
   #readString(bytes: Buffer): string {
-    const isHuffman = (bytes[this.#at] as number) >= 0x80;
+    const first = this.#at;
+    const isHuffman = (bytes[first] as number) >= 0x80;
     const length = this.#readInteger(bytes, 0x7f);
     const start = this.#at;
     this.#at += length;
     if (this.#at > this.#end) throw invalid('an incomplete field');
-    return isHuffman ? decodeHuffman(bytes, start, this.#at) : bytes.toString('latin1', start, this.#at);
+    const place = this.#strings++;
+    const recent = this.#recent[place];
+    if (recent !== undefined && isRepeat(recent.encoded, bytes, first, this.#at)) return recent.text;
+    const text = isHuffman ? decodeHuffman(bytes, start, this.#at) : bytes.toString('latin1', start, this.#at);
+    if (place < MAX_RECENT_STRINGS && length <= MAX_RECENT_BYTES)
+      this.#recent[place] = { encoded: new Uint8Array(bytes.subarray(first, this.#at)), text };
+    return text;
   }
 
   /** @param prefix the bits of the first byte that belong to the integer */
@@ -102,6 +126,12 @@ export class HpackDecoder {
     if (this.#at >= this.#end) throw invalid('an incomplete field');
     return bytes[this.#at++] as number;
   }
+}
+
+function isRepeat(earlier: Uint8Array, bytes: Buffer, start: number, end: number): boolean {
+  if (earlier.length !== end - start) return false;
+  for (let at = start; at < end; at++) if (bytes[at] !== earlier[at - start]) return false;
+  return true;
 }
 
 function invalid(what: string): ConnectionError {

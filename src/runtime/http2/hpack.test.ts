@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../random.ts';
-import { STATIC_TABLE } from './header-table.ts';
+import { DynamicTable, STATIC_TABLE } from './header-table.ts';
 import { HpackDecoder } from './hpack-decoder.ts';
 import { HpackEncoder } from './hpack-encoder.ts';
 
@@ -151,4 +151,20 @@ describe('the encoder', () => {
       expect(decode(decoder, encode(encoder, fields))).toEqual(fields.map((field) => field.join(': ')));
     }
   });
+});
+
+test('a string is taken from the previous block only if its bytes and its coding are the same', () => {
+  const decoder = new HpackDecoder();
+  const decodeValue = (hex: string) => decoder.decode(Buffer.from(`04${hex}`, 'hex'), 0, 1 + hex.length / 2)[0]?.value;
+  // The byte 0x1f is the Huffman code of 'a', with its padding.
+  expect(['811f', '811f', '011f', '0162', '026262', '026263'].map(decodeValue)).toEqual(['a', 'a', '\u001F', 'b', 'bb', 'bc']);
+});
+
+test('an evicted entry has no index', () => {
+  const table = new DynamicTable();
+  for (let count = 1; count <= 20; count++) {
+    table.add({ name: String(count), value: 'x'.repeat(1_000) });
+    const names = [62, 63, 64, 65].map((index) => table.at(index)?.name);
+    if (count >= 3) expect(names).toEqual([String(count), String(count - 1), String(count - 2), undefined]);
+  }
 });
