@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
+import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { ANSWER_TOO_LARGE } from '../http/answer-limits.ts';
@@ -96,7 +97,7 @@ export class Connection {
   async receive(matches: Matches): Promise<WebSocketMessage> {
     for (let data = this.#unread.shift(); data !== undefined; data = this.#unread.shift()) {
       this.#unreadBytes -= data.length;
-      const message = messageOf(data);
+      const message = new ReceivedMessage(data);
       if (isMatch(matches, message)) return message;
     }
     if (this.#socket.isPaused) this.#socket.resume();
@@ -147,7 +148,7 @@ export class Connection {
   }
 
   #received(data: Buffer): void {
-    const message = messageOf(data);
+    const message = new ReceivedMessage(data);
     if (this.#answerHeartbeat(message)) return;
     let isAwaited = false;
     for (const waiter of this.#waiters) {
@@ -185,7 +186,6 @@ export class Connection {
 }
 
 const TOO_LARGE = 'a message is larger than maxAnswerBytes';
-const NO_MESSAGE = messageOf(Buffer.alloc(0));
 
 function isMatch(matches: Matches, message: WebSocketMessage): boolean {
   try {
@@ -199,18 +199,22 @@ function isMatch(matches: Matches, message: WebSocketMessage): boolean {
   }
 }
 
-function messageOf(bytes: Buffer): WebSocketMessage {
-  return {
-    bytes,
-    get text() {
-      return bytes.toString();
-    },
-    json() {
-      try {
-        return JSON.parse(bytes.toString()) as unknown;
-      } catch {
-        return undefined;
-      }
-    },
-  };
+/** This is a class, because V8 is slow to make an object literal that has a getter. */
+class ReceivedMessage implements WebSocketMessage {
+  readonly bytes: Buffer;
+
+  constructor(bytes: Buffer) {
+    this.bytes = bytes;
+  }
+
+  get text(): string {
+    return this.bytes.toString();
+  }
+
+  /** A getter, so that users can take the function apart from its message. */
+  get json(): () => unknown {
+    return () => attempt(() => JSON.parse(this.text) as unknown);
+  }
 }
+
+const NO_MESSAGE = new ReceivedMessage(Buffer.alloc(0));

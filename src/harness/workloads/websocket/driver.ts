@@ -2,6 +2,7 @@
 
 import type { LookupFunction } from 'node:net';
 import type { ClientOptions } from 'ws';
+import { Deadlines, Timed } from '../../../runtime/deadlines.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { unbracketed } from '../../../runtime/loopback.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
@@ -24,13 +25,28 @@ import type { WebSocketRequest, WebSocketWorkload } from './inputs.ts';
 import { payloadOf, type ValidWebSocket } from './options.ts';
 
 /** The progress of one operation. */
-interface Progress {
+class Progress extends Timed {
   connection: Connection | undefined;
-  connect?: Step;
+  connect: Step | undefined = undefined;
   /** The result of the workload's `request`, if this operation opens a connection. */
   readonly request: WebSocketRequest;
+  /** What the operation waits for now, as a timeout names it. */
+  awaited: 'connection' | 'pong' | 'matching message' = 'connection';
   /** Whether the operation's message may have reached the server. */
-  isSent: boolean;
+  isSent = false;
+  /** Makes the operation stop waiting, and fail with the given reason. */
+  readonly stop: (reason: unknown) => void;
+
+  constructor(connection: Connection | undefined, request: WebSocketRequest, stop: (reason: unknown) => void) {
+    super();
+    this.connection = connection;
+    this.request = request;
+    this.stop = stop;
+  }
+
+  timeIsUp(): void {
+    this.stop(coded(DEADLINE_EXCEEDED, `no ${this.awaited} in time`));
+  }
 }
 
 export class WebSocketDriver implements Driver<NumberedAction> {
@@ -48,7 +64,9 @@ export class WebSocketDriver implements Driver<NumberedAction> {
    */
   readonly #idle = new Map<number, NumberedAction>();
   #onFailure: FailureListener<NumberedAction> | undefined;
-  /** One function for each operation in flight, which makes it stop waiting and fail with the given reason. */
+  /** The operations in flight. */
+  readonly #deadlines: Deadlines;
+  /** One function for each operation that waits for `request`, which makes it stop waiting and fail with the given reason. */
   readonly #stops = new Set<(reason: Error) => void>();
 
   /** @throws ScenarioError */
@@ -66,6 +84,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     this.#written = written ?? {};
     this.#hints = new Hints(context.load);
     this.#nextUrl = inTurn(urls);
+    this.#deadlines = new Deadlines(context.clock, workload.timeoutMs ?? context.timeoutMs);
     this.#options = {
       maxPayload: maxAnswerBytes,
       ...(url.startsWith('wss:') && { secureContext: defaultSecureContext() }),
@@ -112,7 +131,9 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     this.#idle.clear();
     for (const connection of this.#connections.values()) connection.close();
     this.#connections.clear();
-    for (const stop of this.#stops) stop(coded(CANCELLED, 'the load has ended'));
+    const reason = coded(CANCELLED, 'the load has ended');
+    for (const stop of this.#stops) stop(reason);
+    for (const progress of this.#deadlines.members()) (progress as Progress).stop(reason);
   }
 
   /** Calls the user's `request` first, and reports the wait for its result as a pause. */
@@ -135,19 +156,16 @@ export class WebSocketDriver implements Driver<NumberedAction> {
 
   async #measure(operation: NumberedAction, request: WebSocketRequest): Promise<Answer> {
     const { clock } = this.#context;
-    const timeoutMs = this.#workload.timeoutMs ?? this.#context.timeoutMs;
-    const progress: Progress = { connection: this.#connections.get(operation.user), request, isSent: false };
-    const [isNew, startMs] = [progress.connection === undefined, clock.now()];
-    const { promise: stopped, reject: stop } = Promise.withResolvers<never>();
-    const cancelTimer = clock.schedule(timeoutMs, () => {
-      const awaited = this.#workload.operation === 'ping' ? 'pong' : 'matching message';
-      stop(coded(DEADLINE_EXCEEDED, `no ${isNew && progress.connect === undefined ? 'connection' : awaited} in time`));
-    });
-    this.#stops.add(stop);
+    const { promise: ended, resolve, reject } = Promise.withResolvers<unknown>();
+    const progress = new Progress(this.#connections.get(operation.user), request, reject);
+    const isNew = progress.connection === undefined;
+    const startMs = clock.now();
+    this.#deadlines.add(progress, startMs);
     this.#idle.delete(operation.user);
     let answer: Answer = { outcome: 'ok' };
     try {
-      await Promise.race([this.#carryOut(operation, progress, startMs), stopped]);
+      this.#carryOut(operation, progress, startMs).then(resolve, reject);
+      await ended;
       this.#idle.set(operation.user, operation);
     } catch (error) {
       answer = { ...failureOf(error), outcome: progress.isSent ? 'info' : 'fail' };
@@ -155,11 +173,11 @@ export class WebSocketDriver implements Driver<NumberedAction> {
       progress.connection?.end(error as Error);
       if (this.#connections.get(operation.user) === progress.connection) this.#connections.delete(operation.user);
     }
-    cancelTimer();
-    this.#stops.delete(stop);
+    this.#deadlines.remove(progress);
     const connectMs = progress.connect?.durationMs;
-    const exchange = { ...progress.connection?.takeBytes(), connectMs, waitMs: connectMs };
-    if (!isNew) return { ...answer, exchange };
+    const bytes = progress.connection?.takeBytes();
+    const exchange = { bytesSent: bytes?.bytesSent, bytesReceived: bytes?.bytesReceived, connectMs, waitMs: connectMs };
+    if (!isNew) return answer.outcome === 'ok' ? { outcome: 'ok', exchange } : { ...answer, exchange };
     const connect = progress.connect ?? { ...answer, name: 'connect', startMs: 0, durationMs: clock.now() - startMs };
     return { ...answer, exchange, steps: [connect] };
   }
@@ -167,6 +185,7 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   async #carryOut(operation: NumberedAction, progress: Progress, startMs: number): Promise<void> {
     const connection = progress.connection ?? (await this.#open(operation, progress, startMs));
     const { until = () => true } = this.#written;
+    progress.awaited = this.#workload.operation === 'ping' ? 'pong' : 'matching message';
     if (this.#workload.operation === 'ping') return connection.ping();
     let sent: unknown;
     if (this.#workload.operation === 'round-trip') {
