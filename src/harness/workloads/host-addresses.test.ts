@@ -23,8 +23,7 @@ let names = 0;
 /** Returns a new name that has these addresses. */
 function register(addresses: readonly string[]): string {
   const found = addresses.map((address) => ({ address, family: isIP(address) }));
-  const lookup = (_name: string, _options: unknown, done: (error: null, all: unknown) => void) =>
-    setImmediate(done, null, found);
+  const lookup = (_name: string, _options: unknown, done: (error: null, all: unknown) => void) => setImmediate(done, null, found);
   const spy = vi.spyOn(dns, 'lookup').mockImplementation(lookup as never);
   onTestFinished(() => spy.mockRestore());
   return `shop${++names}.test`;

@@ -4,7 +4,7 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { known } from '../../runtime/assert.ts';
-import { FrameReader } from '../../runtime/http2/grpc-frames.ts';
+import { FrameReader, type MessageListener } from '../../runtime/http2/grpc-frames.ts';
 import { type PeerFrame, peerService } from './contract.ts';
 
 /** Emits the frames as the call's 'data' events. Call this in the handler, before anything is read. */
@@ -14,10 +14,14 @@ export function readPeerFrames(call: ServerDuplexStream<PeerFrame, PeerFrame>, m
   const reader = new FrameReader(maxBytes);
   let isRefused = false;
   call.once('error', () => (isRefused = true));
+  const emit: MessageListener = (bytes, start, end) => {
+    call.emit('data', peerService.Exchange.requestDeserialize(bytes.subarray(start, end)));
+    return false;
+  };
   stream.removeAllListeners('data').on('data', (chunk: Buffer) => {
     if (isRefused) return;
     try {
-      for (const message of reader.read(chunk, 'identity')) call.emit('data', peerService.Exchange.requestDeserialize(message));
+      reader.read(chunk, 0, chunk.length, 'identity', emit);
     } catch {
       const details = `a peer must send uncompressed PeerFrame messages of at most ${maxBytes} bytes`;
       call.emit('error', Object.assign(new Error(details), { code: status.INVALID_ARGUMENT, details }));

@@ -31,13 +31,16 @@ export function frameOf(message: Uint8Array): Buffer {
   return frame;
 }
 
+/** Receives a message: `bytes` from `start` to `end`. Returns true to stop reading the stream for good. */
+export type MessageListener = (bytes: Buffer, start: number, end: number) => boolean;
+
 /** Finds the messages of one stream, however the network split them. */
 export class FrameReader {
   /**
    * Chunks of a message that is not complete. They are joined only when the message is complete, because joining after each of
    * many chunks would be slow.
    */
-  #pieces: Buffer[] = [];
+  readonly #pieces: Buffer[] = [];
   #bytes = 0;
   #wantedBytes = PREFIX_BYTES;
   readonly #maxBytes: number;
@@ -51,27 +54,46 @@ export class FrameReader {
   }
 
   /**
-   * Yields the messages that `chunk` completes, decompressed one at a time.
+   * Gives `onMessage` the messages that a chunk completes, decompressed one at a time. A stream may have many small messages, so
+   * they are passed as ranges, which need no object.
+   * @param chunk its bytes from `start` to `end` are read
    * @param encoding the header grpc-encoding of the response
+   * @returns whether `onMessage` has stopped the reading
    * @throws FrameError
    */
-  *read(chunk: Buffer, encoding: string): Generator<Buffer> {
-    this.#pieces.push(chunk);
-    this.#bytes += chunk.length;
-    if (this.#bytes < this.#wantedBytes) return;
-    let rest = this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces);
-    for (this.#wantedBytes = PREFIX_BYTES; rest.length >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
-      const [flag, length] = [rest[0] as number, rest.readUInt32BE(1)];
+  read(chunk: Buffer, start: number, end: number, encoding: string, onMessage: MessageListener): boolean {
+    let at = start;
+    // Copy only what the incomplete message lacks. Its prefix may be incomplete too, so this can take two steps.
+    while (this.#bytes > 0) {
+      const next = Math.min(end, at + this.#wantedBytes - this.#bytes);
+      this.#pieces.push(chunk.subarray(at, next));
+      this.#bytes += next - at;
+      at = next;
+      if (this.#bytes < this.#wantedBytes) return false;
+      const joined = Buffer.concat(this.#pieces.splice(0));
+      if (this.#readFromPrefix(joined, 0, joined.length, encoding, onMessage)) return true;
+    }
+    return this.#readFromPrefix(chunk, at, end, encoding, onMessage);
+  }
+
+  #readFromPrefix(bytes: Buffer, start: number, end: number, encoding: string, onMessage: MessageListener): boolean {
+    let at = start;
+    this.#bytes = 0;
+    for (this.#wantedBytes = PREFIX_BYTES; end - at >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
+      const flag = bytes[at] as number;
+      const length = bytes.readUInt32BE(at + 1);
       if (length > this.#maxBytes) throw tooLarge(`of ${length} bytes`, this.#maxBytes);
       if (flag > 1) throw new FrameError(`the server sent a message whose compression flag is ${flag}, not 0 or 1`);
       this.#wantedBytes += length;
-      if (rest.length < this.#wantedBytes) break;
-      const message = rest.subarray(PREFIX_BYTES, this.#wantedBytes);
-      rest = rest.subarray(this.#wantedBytes);
-      yield flag === 0 ? message : decompressed(message, encoding, this.#maxBytes);
+      if (end - at < this.#wantedBytes) break;
+      at += this.#wantedBytes;
+      const plain = flag === 0 ? undefined : decompressed(bytes.subarray(at - length, at), encoding, this.#maxBytes);
+      const isStopped = plain === undefined ? onMessage(bytes, at - length, at) : onMessage(plain, 0, plain.length);
+      if (isStopped) return true;
     }
-    this.#pieces = rest.length === 0 ? [] : [rest];
-    this.#bytes = rest.length;
+    this.#bytes = end - at;
+    if (at < end) this.#pieces.push(bytes.subarray(at, end));
+    return false;
   }
 }
 

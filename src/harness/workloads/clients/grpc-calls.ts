@@ -89,10 +89,10 @@ export class GrpcCalls {
       headers,
       frames,
       maxMessageBytes: options.maxAnswerBytes,
-      onMessage(message) {
-        const isLast = replies.add(message);
+      onMessage(bytes, start, end) {
+        const isLast = replies.add(bytes, start, end);
         times?.arrived();
-        if (times !== undefined && doesCount(message)) times.event();
+        if (times !== undefined && doesCount(bytes.subarray(start, end))) times.event();
         return isLast;
       },
       timeoutMs: timeout.ms,

@@ -8,7 +8,7 @@ import type { BusyLoop } from '../../../telemetry/busy-loop.ts';
 import type { Exchange, RequestLine } from '../operation.ts';
 import type { GrpcChannel, Waiting } from './channel.ts';
 import type { GrpcConnection } from './connection.ts';
-import { FrameError, FrameReader } from '../../../runtime/http2/grpc-frames.ts';
+import { FrameError, FrameReader, type MessageListener } from '../../../runtime/http2/grpc-frames.ts';
 import type { HeaderField } from '../../../runtime/http2/header-table.ts';
 import { HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
 import type { Http2Stream, StreamListener } from '../../../runtime/http2/client/stream.ts';
@@ -41,7 +41,7 @@ export interface GrpcCallOptions {
    * Called for every message of the server. Returning true cancels the call, which then counts as ok. Throwing a FrameError means
    * that the message is refused. Any other error means that the message cannot be read.
    */
-  readonly onMessage: (message: Buffer) => boolean;
+  readonly onMessage: MessageListener;
   /** Receives the server's headers, and then its trailers. */
   readonly onMetadata?: (fields: readonly HeaderField[], areTrailers: boolean) => void;
   /** Leaves the request open after `frames`. It gets the function that sends more, once the call has a connection. */
@@ -142,12 +142,11 @@ class GrpcCall extends Timed implements Waiting, StreamListener {
   }
 
   onData(bytes: Buffer, start: number, end: number): void {
-    const chunk = bytes.subarray(start, end);
     this.#firstByteMs ??= this.#options.clock.now();
-    this.#bytesReceived += chunk.length;
+    this.#bytesReceived += end - start;
     try {
-      for (const message of this.#frames.read(chunk, this.#headers?.encoding ?? 'identity'))
-        if (this.#options.onMessage(message)) return this.#cancel(GRPC_STATUS.OK, '');
+      const encoding = this.#headers?.encoding ?? 'identity';
+      if (this.#frames.read(bytes, start, end, encoding, this.#options.onMessage)) this.#cancel(GRPC_STATUS.OK, '');
     } catch (error) {
       const code = error instanceof FrameError && error.tooLarge ? GRPC_STATUS.RESOURCE_EXHAUSTED : GRPC_STATUS.INTERNAL;
       this.#cancel(code, error instanceof FrameError ? error.message : `the reply cannot be read: ${errorMessage(error)}`);

@@ -192,7 +192,7 @@ async function call(
     traceparent,
     frames,
     maxMessageBytes: workload.maxAnswerBytes,
-    onMessage: (message) => replies.add(message),
+    onMessage: (bytes, start, end) => replies.add(bytes, start, end),
     timeoutMs,
     signal,
     line: lines.get(channel),

@@ -6,6 +6,9 @@ import { fromBinary, fromJsonString, toJson } from '@bufbuild/protobuf';
 import { type FileDescriptorSet, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
+import { BinaryReader } from '@bufbuild/protobuf/wire';
+import { attempt } from '../../../runtime/attempt.ts';
+import { Random } from '../../../runtime/random.ts';
 import { checkMessage, decodeMessage } from './protobuf-decode.ts';
 import { servicesOfDescriptors } from './protobuf-descriptors.ts';
 import { encodeMessage } from './protobuf-encode.ts';
@@ -143,6 +146,31 @@ test.each<[string, unknown, string]>([
   ['a time', { at: 'yesterday' }, "request.at must be an object, a google.protobuf.Timestamp, not 'yesterday'"],
 ])('%s that does not fit is refused', (_, request, message) => {
   expect(encodeMessage(request, fromFile, 'request').problems.join()).toContain(message);
+});
+
+test("a range of bytes is a message exactly if the library's reader takes it", () => {
+  const random = new Random(1);
+  const alphabet = [0, 1, 2, 3, 0x08, 0x09, 0x0a, 0x0b, 0x0c, 0x0d, 0x0e, 0x80, 0x81, 0xff];
+  const readAll = (bytes: Buffer): boolean => {
+    const reader = new BinaryReader(bytes);
+    while (reader.pos < reader.len) {
+      const [number, wireType] = reader.tag();
+      reader.skip(wireType, number);
+    }
+    return true;
+  };
+  let messages = 0;
+  for (let count = 0; count < 3_000; count++) {
+    const bytes = Buffer.from(Array.from({ length: 14 }, () => random.pick(alphabet)));
+    const end = 2 + (count % 12);
+    const isMessage = attempt(() => readAll(bytes.subarray(1, end)));
+    expect(
+      attempt(() => (checkMessage(bytes, 1, end), true)),
+      bytes.toString('hex', 1, end),
+    ).toBe(isMessage);
+    if (isMessage === true) messages++;
+  }
+  expect(messages).toBeGreaterThan(30);
 });
 
 test('bytes that are no message', () => {

@@ -97,8 +97,8 @@ class Reflection {
         path: method.path,
         headers: {},
         frames: [frameOf(encodeMessage(question, method.request, 'question').bytes)],
-        onMessage(bytes) {
-          answer = decodeMessage(bytes, method.reply) as Answer;
+        onMessage(bytes, start, end) {
+          answer = decodeMessage(bytes.subarray(start, end), method.reply) as Answer;
           // Each request has one response, so cancel the call if the server sends a second response.
           return ++answers > 1;
         },

@@ -51,19 +51,19 @@ export class Replies {
   }
 
   /** Takes the next reply, and returns whether it is the last one that is wanted. @throws Error if the reply is refused */
-  add(message: Buffer): boolean {
-    checkMessage(message);
+  add(bytes: Buffer, start: number, end: number): boolean {
+    checkMessage(bytes, start, end);
     if (this.#count > 0 && !this.#method.replyStream)
       throw new FrameError('the server sent several replies, but the method returns only one');
     if (this.#kept !== undefined) {
       const maxBytes = Math.max(MAX_KEPT_BYTES, (this.#limits.maxAnswerBytes ?? 0) + OVERHEAD_BYTES);
-      this.#keptBytes += message.length + OVERHEAD_BYTES;
+      this.#keptBytes += end - start + OVERHEAD_BYTES;
       if (this.#keptBytes > maxBytes)
         throw new FrameError(
           `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes in a scenario`,
           true,
         );
-      this.#kept.push(message);
+      this.#kept.push(bytes.subarray(start, end));
     }
     return ++this.#count === this.#limits.replies;
   }

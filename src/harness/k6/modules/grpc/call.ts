@@ -134,11 +134,12 @@ export class ScriptCall {
           if (!/^(:|grpc-(status|message)$)/.test(field.name))
             (response[areTrailers ? 'trailers' : 'headers'][field.name] ??= []).push(field.value);
       },
-      onMessage: (bytes) => {
-        if (this.#params.discardResponseMessage !== true) response.message = decodeMessage(bytes, method.reply);
+      onMessage: (bytes, start, end) => {
+        if (this.#params.discardResponseMessage !== true)
+          response.message = decodeMessage(bytes.subarray(start, end), method.reply);
         open.isListening = stream !== undefined;
         stream?.onData(response.message ?? {});
-        return replies.add(bytes);
+        return replies.add(bytes, start, end);
       },
     });
     use.sockets.delete(open);
