@@ -185,7 +185,7 @@ describe('the order of addresses', () => {
       return tried.filter((address) => address === '127.0.0.2').length;
     };
     expect([await countTries('127.0.0.2'), await countTries()]).toEqual([1, 0]);
-    await clock.advance(10_000);
+    clock.advance(10_000);
     expect(await countTries()).toBe(3);
   });
 });

@@ -165,6 +165,7 @@ test('an evicted entry has no index', () => {
   for (let count = 1; count <= 20; count++) {
     table.add({ name: String(count), value: 'x'.repeat(1_000) });
     const names = [62, 63, 64, 65].map((index) => table.at(index)?.name);
-    if (count >= 3) expect(names).toEqual([String(count), String(count - 1), String(count - 2), undefined]);
+    const kept = [count, count - 1, count - 2].map((each) => (each > 0 ? String(each) : undefined));
+    expect(names).toEqual([...kept, undefined]);
   }
 });
