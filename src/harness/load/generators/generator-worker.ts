@@ -38,6 +38,7 @@ import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import { TagFilters } from '../statistics/tags/tag-filters.ts';
 import { EventBatchWriter } from './event-batch.ts';
 import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
+import { describeHostAddresses } from '../../workloads/host-addresses.ts';
 import { followMovedPorts } from './moved-ports.ts';
 import { choosePace } from './pace.ts';
 import { setPretenuring } from './pretenuring.ts';
@@ -337,7 +338,7 @@ class GeneratorHost {
     this.#sendPoints();
     const histories = this.#history.files.map(({ path }) => path);
     const notes = [...(this.#drivers.byLoad?.values() ?? [])].flatMap((driver) => driver.notes?.() ?? []);
-    this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes });
+    this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes: [...notes, ...describeHostAddresses()] });
   }
 
   #elapsedMs(): number {

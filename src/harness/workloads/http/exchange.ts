@@ -13,7 +13,9 @@ import type { HttpConnection, HttpConnections, Waiting } from './connections.ts'
 import type { BodyProblem, BodyWatcher } from './body-watcher.ts';
 import type { HttpCheck } from './check.ts';
 import { decompressed } from './decoding.ts';
-import type { Controller, RequestHandler } from './http1/client.ts';
+import { EncodingWatcher } from './encoding-watcher.ts';
+import type { Controller } from './http1/client.ts';
+import type { Http2Handler } from './http2/call.ts';
 import type { Outgoing } from './outgoing.ts';
 import {
   answered,
@@ -36,6 +38,8 @@ export interface ExchangeContext {
   readonly check: HttpCheck | undefined;
   /** Is asked for each expected response with a status from 200 to 299. */
   readonly watchBody?: ((request: Outgoing, headers: HttpAnswer['headers']) => BodyWatcher | undefined) | undefined;
+  /** Decompresses bodies that no `check` receives, to see whether they are valid. Default false. */
+  readonly verifiesEncoding?: boolean;
   /** Limit for a body that `check` receives, as sent and decompressed. */
   readonly maxAnswerBytes: number;
 }
@@ -60,7 +64,7 @@ export interface HttpCaller extends Caller {
   sawPiece?(piece: Buffer): void;
 }
 
-export class HttpExchange extends Timed implements Waiting, RequestHandler {
+export class HttpExchange extends Timed implements Waiting, Http2Handler {
   readonly #context: ExchangeContext;
   readonly #deadlines: Deadlines;
   readonly #connections: HttpConnections;
@@ -142,6 +146,12 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     if (this.#firstByteMs === undefined) this.#sendMs = this.#context.clock.now() - this.#sentAgainMs;
   }
 
+  onRequestRefused(): void {
+    this.#connection?.ended(this.#context.clock.now());
+    this.#controller = undefined;
+    this.#sentMs = undefined;
+  }
+
   onResponseStarted(): void {
     this.#firstByteMs ??= this.#context.clock.now();
   }
@@ -152,6 +162,9 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#serverTiming = headers['server-timing']?.toString();
     if (status >= 200 && status < 300 && isExpected(this.#outgoing, status))
       this.#watcher = this.#context.watchBody?.(this.#outgoing, headers);
+    const encoding = this.#context.verifiesEncoding === true ? headers['content-encoding'] : undefined;
+    if (encoding !== undefined && status !== PARTIAL_CONTENT && isExpected(this.#outgoing, status))
+      this.#watcher = new EncodingWatcher(String(encoding), this.#context.maxAnswerBytes, this.#watcher);
     if (this.#context.check === undefined && status < 300) return;
     this.#headers = { ...headers };
     if (!isExpected(this.#outgoing, status)) this.#explanation = status < 400 ? undefined : new KeptBody(EXPLANATION_BYTES);
@@ -186,8 +199,8 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   onResponseError(_controller: Controller | null, error: Error): void {
     const nowMs = this.#context.clock.now();
     if (this.#controller !== undefined) this.#connection?.ended(nowMs);
-    // Defer the failure, because the caller may send its next request on this connection at once. undici would then throw, since
-    // undici has not finished handling the error.
+    // Defer the failure, because the caller may send its next request on this connection at once, while the client has not
+    // finished handling the error.
     queueMicrotask(() => this.#fail(error, nowMs));
   }
 
@@ -241,7 +254,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     const exchange = this.#measured(this.#context.clock.now());
     this.#close();
     if (connection === undefined) this.#connections.leave(this);
-    else if (controller === undefined) this.#connections.withdraw(connection);
+    else if (controller === undefined) this.#connections.withdraw(connection, this);
     else {
       controller.abort(ABANDONED);
       this.#connections.giveBack(connection);
@@ -292,7 +305,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     });
   }
 
-  /** Reports the outcome. The caller's errors are rethrown later, because undici would take them for a failed request. */
+  /** Reports the outcome. The caller's errors are rethrown later, because the client would take them for a failed request. */
   #tell(answer: Answer): void {
     try {
       this.#caller.answered(answer);

@@ -1,26 +1,22 @@
 // Sends request bodies as far as the server's flow-control windows allow. Source: RFC 9113, sections 5.2 and 6.9.
 
 import type { FrameWriter } from './frame-writer.ts';
-import {
-  DEFAULT_FRAME_BYTES,
-  DEFAULT_WINDOW_BYTES,
-  FLAG,
-  FRAME,
-  HTTP2_ERROR,
-  MAX_31_BITS,
-} from '../../../../runtime/http2/numbers.ts';
-import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
+import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW_BYTES, FLAG, FRAME, HTTP2_ERROR, MAX_31_BITS } from '../numbers.ts';
+import { ConnectionError } from '../connection-error.ts';
 import type { Http2Stream } from './stream.ts';
 
 export class BodySender {
   readonly #writer: FrameWriter;
+  readonly #isSocketFull: () => boolean;
   /** Streams with a body that is not completely sent, oldest first. */
   readonly #blocked = new Set<Http2Stream>();
   #connectionWindow = DEFAULT_WINDOW_BYTES;
   #initialWindow = DEFAULT_WINDOW_BYTES;
 
-  constructor(writer: FrameWriter) {
+  /** @param isSocketFull stops the bodies too, because a server's windows may allow gigabytes */
+  constructor(writer: FrameWriter, isSocketFull: () => boolean) {
     this.#writer = writer;
+    this.#isSocketFull = isSocketFull;
   }
 
   /** The window of a new stream. */
@@ -35,7 +31,7 @@ export class BodySender {
       const piece = body[stream.piece] as Buffer;
       const start = stream.offset;
       const length = Math.min(piece.length - start, DEFAULT_FRAME_BYTES, stream.sendWindow, this.#connectionWindow);
-      if (length <= 0) return void this.#blocked.add(stream);
+      if (length <= 0 || this.#isSocketFull()) return void this.#blocked.add(stream);
       stream.sendWindow -= length;
       this.#connectionWindow -= length;
       stream.offset += length;
@@ -47,6 +43,7 @@ export class BodySender {
     }
     if (stream.expectsMore) this.#blocked.add(stream);
     else this.forget(stream);
+    stream.listener.onBodySent?.(stream);
   }
 
   /** Adds pieces to a body that was left open. */
