@@ -2,7 +2,6 @@
 
 import { type Clock, sleep } from '../../../src/runtime/clock.ts';
 import type { Send, Statement } from '../model/interpreter.ts';
-import { listSearches } from '../model/statements.ts';
 import { type Application, listSteps } from '../model/trial.ts';
 import { type Dialect, DIALECTS, toBytes } from './dialects.ts';
 import type { Connection } from './network.ts';
@@ -18,7 +17,7 @@ export class VirtualDatabase {
   readonly stored: Record<string, string[]> = {};
   readonly #dialect: Dialect;
   readonly #clock: Clock;
-  /** Present if the application has a search. The plans of the others are not read, which keeps their seeds quick. */
+  /** Undefined for Redis, which has no plans. */
   readonly #planner: Planner | undefined;
   readonly #uniqueTables = new Set<string>();
   readonly #requests = new Map<string, Buffer>();
@@ -27,7 +26,7 @@ export class VirtualDatabase {
   constructor(application: Application, clock: Clock) {
     this.#dialect = DIALECTS[application.database];
     this.#clock = clock;
-    this.#planner = listSearches(application).length > 0 ? createPlanner(application) : undefined;
+    this.#planner = application.database === 'redis' ? undefined : createPlanner(application);
     for (const { table, conflict } of listSteps(application).filter((step) => step.kind === 'write')) {
       this.stored[table] = [];
       if (conflict === 'unique-index') this.#uniqueTables.add(table);

@@ -309,6 +309,26 @@ describe('a small leak', () => {
   });
 });
 
+describe.for([
+  ['operation', 'each write', 'bytes', 1_100, 1_600, 'bytes between members'],
+  ['idle', 'idle second', 'cpuMs', 20, 35, 'CPU time'],
+  ['load', 'under load', 'loadedMs', 10, 20, 'mean response time'],
+])('a moderate rise in the account of the kind %s', ([kind, name, figure, usual, risen, words]) => {
+  const gateRise = (hasRisen) =>
+    gate((side, _, earlier) => {
+      const value = side === 'head' && hasRisen(earlier) ? risen : usual;
+      return [{ kind, name, operations: 500, figures: sampled({ [figure]: around(value) }) }];
+    });
+
+  test('fails if four systems show it', async () => {
+    expect((await gateRise(() => true)).verdicts).toEqual([`store ${name}: ${words} slower`]);
+  });
+
+  test('passes if one of them lacks it', async () => {
+    expect((await gateRise((earlier) => earlier !== 2)).verdicts).toEqual([]);
+  });
+});
+
 test.for([
   [2, false],
   [3, true],
