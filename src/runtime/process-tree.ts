@@ -38,6 +38,12 @@ export function statOf(pid: number): string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
+/** Returns the CPU time of a process in hundredths of a second, or 0 if the process is gone. */
+export function readCpuTicks(pid: number): number {
+  const [user = 0, system = 0] = attempt(() => statOf(pid).slice(11, 13)) ?? [];
+  return Number(user) + Number(system);
+}
+
 /** Returns the ids of the processes that `isRoot` accepts, and those of their descendants. */
 export function findTrees(all: readonly TreeProcess[], isRoot: (each: TreeProcess) => boolean): number[] {
   const found = new Set<number>();

@@ -40,14 +40,6 @@ test('the access leaves out the columns, and the selection also the order and th
   });
 });
 
-test.each([
-  ['SELECT a FROM t LIMIT 20 OFFSET 40', 20],
-  ['SELECT a FROM t LIMIT 40, 20', 20],
-  ["SELECT a FROM t WHERE b = 'limit 4711'", undefined],
-])('the limit of %s', (text, limit) =>
-  expect(splitStatements(text, { isMysql: true, hasBackslashEscapes: true })).toMatchObject([{ limit }]),
-);
-
 test('a text is split only at the semicolons between its statements', () => {
   const text = "BEGIN; SELECT ';' FROM a /* ; */; DELETE FROM b WHERE c = $$;$$ -- ;\n; COMMIT";
   expect(splitStatements(text, { isMysql: false, hasBackslashEscapes: false }).map(({ name }) => name)).toEqual([

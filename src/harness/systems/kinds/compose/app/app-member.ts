@@ -1,9 +1,9 @@
 // The member of a compose project that is a process on this machine.
 
+import { readCpuTicks } from '../../../../../runtime/process-tree.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { poll } from '../../../../../runtime/wait.ts';
 import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
-import { statOf } from '../../../../observe/resources/proc-files.ts';
 import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
 import type { Guard } from '../../../members/guard.ts';
 import type { MemberProfiling } from '../../../members/member-profiling.ts';
@@ -49,7 +49,7 @@ const WRITES_POLL_MS = { starting: 100, ready: 1_000 };
  */
 const HIGH_PORT_AFTER_MS = { busy: 45_000, idle: 5_000 };
 /** Programs that use less CPU time than this in the shorter wait are idle. */
-const IDLE_SECONDS = 0.1;
+const IDLE_TICKS = 10;
 /** The usual port of gRPC lies among the ephemeral ones. */
 const GRPC_PORT = 50_051;
 const NETWORK_ERROR =
@@ -65,7 +65,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   pids: readonly number[] | undefined;
   readonly #options: AppMemberOptions;
   #listensSinceMs: number | undefined;
-  #lastWork: { readonly atMs: number; readonly seconds: number } | undefined;
+  #lastWork: { readonly atMs: number; readonly ticks: number } | undefined;
   readonly #running = new Set<ChildHandle>();
   #setup: ChildHandle | undefined;
   #tests: ChildHandle | undefined;
@@ -233,9 +233,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   #hasWaitedForPort(): boolean {
     const atMs = this.clock.now();
     const pids = [...this.#running].flatMap(({ family }) => (family === undefined ? [] : membersOfFamily(family)));
-    const seconds = sum(pids, (pid) => statOf(pid)?.seconds ?? 0);
-    if (this.#lastWork === undefined || Math.abs(seconds - this.#lastWork.seconds) >= IDLE_SECONDS)
-      this.#lastWork = { atMs, seconds };
+    const ticks = sum(pids, readCpuTicks);
+    if (this.#lastWork === undefined || Math.abs(ticks - this.#lastWork.ticks) >= IDLE_TICKS) this.#lastWork = { atMs, ticks };
     this.#listensSinceMs ??= atMs;
     return atMs - this.#listensSinceMs >= HIGH_PORT_AFTER_MS.busy || atMs - this.#lastWork.atMs >= HIGH_PORT_AFTER_MS.idle;
   }
