@@ -6,7 +6,7 @@ const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
 /** Returns the options that help, or undefined if the error has another cause. */
 export function adviseOnTrust(errorCode: string): string | undefined {
   if (errorCode === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return 'the certificate is for another host: set tls.serverName to the name in it';
+    return 'the certificate is for another host: put its name into the URL and give the address with --resolve, or set tls.serverName';
   return UNTRUSTED.test(errorCode)
     ? 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate'
     : undefined;

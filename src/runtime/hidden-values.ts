@@ -169,9 +169,7 @@ function reportSecretsOfBody(body: string, onSecret: OnSecret): void {
 function shownText(body: string, onSecret: OnSecret): string {
   if (/^[\w.%[\]-]+=[^\n]*$/.test(body)) return shownQuery(body, onSecret);
   // Finds the credentials of XML, YAML, GraphQL and multipart forms.
-  for (const [, name = '', value = ''] of body
-    .slice(0, 16 * LARGE)
-    .matchAll(/\b([\w-]{1,40})\b(?=["']?(?:[>=:]|\r\n\r\n) ?["']?([^\s"'<>,;&)]+))/g))
+  for (const [, name = '', value = ''] of body.matchAll(/\b([\w-]{1,40})\b(?=["']?(?:[>=:]|\r\n\r\n) ?["']?([^\s"'<>,;&)]+))/g))
     if (isSecretName(name)) hide(name, value, onSecret);
   return hide('', body, onSecret);
 }
@@ -260,14 +258,22 @@ function forEachValue(
       forEachValue(item, isSecretName(name) ? name : String(key), seen, visit);
 }
 
-/** Returns the secrets of one request. */
-export function secretsOfRequest(url: string, headers: Readonly<Record<string, unknown>>, body?: string): string[] {
-  const found: string[] = [];
-  const onSecret: OnSecret = (secret) => void found.push(secret);
+/** Returns the secrets of one request. Those with a secret name come first. @param isWanted selects secrets by their names */
+export function secretsOfRequest(
+  url: string,
+  headers: Readonly<Record<string, unknown>>,
+  body?: string,
+  isWanted: (name: string) => boolean = () => true,
+): string[] {
+  const named: string[] = [];
+  const others: string[] = [];
+  const onSecret: OnSecret = (secret, name) => {
+    if (isWanted(name)) (isSecretName(name) ? named : others).push(secret);
+  };
   hideUserAndQuery(url, onSecret);
   for (const [name, value] of Object.entries(headers)) shownHeader(name, String(value), onSecret);
   if (body !== undefined) reportSecretsOfBody(body, onSecret);
-  return found;
+  return named.concat(others);
 }
 
 export function decoded(text: string): string {

@@ -15,7 +15,7 @@ import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { OnceCalls } from '../survey/once-calls.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
-import { type Answer, isRefusal, type PlannedOperation } from '../workloads/operation.ts';
+import { type Answer, isRefusal, isRetryable, type PlannedOperation } from '../workloads/operation.ts';
 import { workloadKind } from '../workloads/registry.ts';
 import { frozen } from '../workloads/users/frozen.ts';
 import type { SetupResult } from '../workloads/users/load-users.ts';
@@ -54,6 +54,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const single = calls?.single;
   let isGood = true;
   let failedChecks = 0;
+  let failedRequests = 0;
   const ended: Parameters<typeof countSuccesses>[0][number][] = [];
   const printChecks = (checks: readonly CheckResult[]): boolean => {
     for (const { checker, verdict, reason } of checks)
@@ -63,6 +64,8 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const measures: Measures = {
     request: (load, operation, startMs, endMs, answer) => {
       ended.push({ operation, outcome: answer.outcome, count: 1 });
+      // A k6 script goes on after any response, and may well expect a status such as 404.
+      if (isRetryable(answer)) failedRequests++;
       single?.record(load, operation, startMs, endMs, answer);
     },
     sample(_load, kind, name, value) {
@@ -133,7 +136,8 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   }
   const isTornDown = await passes('teardown');
   if (failedChecks > 0) print(`✗ ${plural(failedChecks, 'check')} failed`);
-  return isTornDown && isGood && failedChecks === 0;
+  if (isGood && failedRequests > 0) print(`✗ ${plural(failedRequests, 'request')} failed`);
+  return isTornDown && isGood && failedChecks + failedRequests === 0;
 }
 
 function operationsOf(

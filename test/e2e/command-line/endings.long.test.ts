@@ -1,9 +1,12 @@
 // A scenario leaves sockets open in the main thread, as database drivers do.
 
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
+import { listen } from '../../../src/runtime/listen.ts';
+import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 
 const folder = scenarioFolder('endings');
@@ -31,4 +34,18 @@ test.each([
       .match(/\w+ closed: .*/g)
       ?.sort(),
   ).toEqual(['ready closed: up', 'role closed: up']);
+});
+
+test.each([
+  [404, EXIT.passed],
+  [500, EXIT.error],
+])('--once of a k6 script whose request gets %i ends with %i', async (status, code) => {
+  await using server = createServer((_, response) => response.writeHead(status).end());
+  const file = join(folder.path, 'once.js');
+  writeFileSync(
+    file,
+    `import http from 'k6/http'; export default () => { http.get('http://127.0.0.1:${await listen(server)}/'); };`,
+  );
+  const running = start(['run', file, '--once']);
+  expect((await running.ended).code, running.out() + running.err()).toBe(code);
 });

@@ -46,3 +46,9 @@ test('the name of the field for a token is not taken for one', () => {
   printed('<meta name="csrf-param" content="authenticity_token">');
   expect(printed('', 'authenticity_token=abc')).toContain('authenticity_token=***');
 });
+
+test('a credential of a request is hidden in the response, and its other values are not', () => {
+  const sent = JSON.stringify({ token: 'Bd4Lx72nQw', item: 'Teapot-2000' });
+  const text = printed('no Teapot-2000 for Bd4Lx72nQw or Hd9Kp31rVz', sent, [['authorization', 'Bearer Hd9Kp31rVz']]);
+  expect(text).toContain('< no Teapot-2000 for *** or ***');
+});

@@ -3,7 +3,8 @@
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { HIDDEN, hideSecrets } from '../../../runtime/secrets.ts';
+import { secretsOfRequest } from '../../../runtime/hidden-values.ts';
+import { HIDDEN, hideSecrets, rememberSecrets } from '../../../runtime/secrets.ts';
 import type { ShownMessage, ShownRequest } from '../../workloads/measures.ts';
 import { withoutHtmlSecrets } from './html-secrets.ts';
 import { isTokenName } from '../../../runtime/secret-names.ts';
@@ -12,6 +13,8 @@ const MAX_LINES = 20;
 const MAX_CHARACTERS = 2_000;
 
 export function exchangeLines({ line, sent, status, received, durationMs }: ShownRequest): string[] {
+  // The response, or the message of a check, may repeat a credential without its name.
+  rememberSecrets(secretsOfRequest(line, Object.fromEntries(sent.headers), sent.body, isCredential));
   return [
     `  > ${shownText(line.replace(/(?<=\?).*/, shownForm))}`,
     ...messageLines(sent).map((each) => `  > ${each}`.trimEnd()),

@@ -46,6 +46,26 @@ test('a message does not repeat a value that request() made, also where it is cu
   }
 });
 
+test.each([
+  ['a long value', 'Lq7Kx91mPw4T', (token) => JSON.stringify({ pad: 'x'.repeat(100_000), token })],
+  [
+    'many values',
+    'Mq7Kx91mPw4T',
+    (token) => JSON.stringify({ ids: Array.from({ length: 2_000 }, (_, at) => `Item-${at}-x`), token }),
+  ],
+  ['a long element of XML', 'Xq7Kx91mPw4T', (token) => `<pad>${'x '.repeat(50_000)}</pad><token>${token}</token>`],
+])('a message does not repeat a token that follows %s', async (_, token, write) => {
+  const server = await httpServer((request, response) =>
+    request.resume().on('end', () => response.writeHead(500).end(`no ${token}`)),
+  );
+  try {
+    const request = () => ({ body: write(token) });
+    expect(await sendOnce({ kind: 'http', url: `http://${server.address}/`, request })).toMatchObject({ message: 'no ***' });
+  } finally {
+    await server.close();
+  }
+});
+
 test('a repeated message is quoted without a search for secrets, unless it had one', () => {
   let searches = 0;
   const withSecret = {

@@ -130,7 +130,7 @@ function demandingHttp2(callback: buildConnector.Callback): buildConnector.Callb
 }
 
 export function noHttp2(): Error {
-  const message = 'the server does not speak HTTP/2: leave out the option http2, or the flag of that name';
+  const message = 'the server does not speak HTTP/2: leave out the option http2 (--http2)';
   return Object.assign(new Error(message), { code: 'NO_HTTP2' });
 }
 

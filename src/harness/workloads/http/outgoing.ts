@@ -27,8 +27,8 @@ type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
   readonly body: RequestParts['body'] | BlobContent | undefined;
 };
 
-/** Limits on the search for secrets in a request, which runs for every failed request. */
-const SEARCHED_BODY_BYTES = 64 * 2 ** 10;
+/** Limits on the search for secrets in a request, which runs for each new message of a failure. */
+const SEARCHED_BODY_BYTES = 32 * 2 ** 20;
 const MAX_SECRETS = 100;
 
 export class Outgoing {

@@ -106,6 +106,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
     return whyNotListening(row, scenario) ?? 'nothing listens there: is the proxy running?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
+  if (code === 'invalid-response' && sample?.includes('the body is not valid') === true) return undefined;
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
   const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);
   const name = STATUS_CODES[status];
