@@ -77,6 +77,21 @@ test('only a benchmark that uses no changed path is not affected', { timeout: 18
   ]);
 });
 
+test('a benchmark that throws leaves the others of its file unaffected', { timeout: 180_000 }, async () => {
+  const benchmarks = "[{ name: 'b', operation() { throw new Error('broken'); } }, { name: 'a', operation() {} }]";
+  const files = { 'bench/two.js': `export default { prepare: () => ({ benchmarks: ${benchmarks} }) };` };
+  using base = new Project({ ...files, 'lib.js': '1' });
+  using head = new Project({ ...files, 'lib.js': '2' });
+  const both = ['b', 'a'].map((id) => ({
+    id,
+    files: { base: 'bench/two.js', head: 'bench/two.js' },
+    names: { base: id, head: id },
+  }));
+  const trees = { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } };
+  const effects = await findEffects(both, { trees, clock: systemClock, signal: new AbortController().signal, onStep() {} });
+  expect(effects.unaffected.map(({ id }) => id)).toEqual(['a']);
+});
+
 test('a file that an earlier benchmark built from a changed one counts as changed', { timeout: 180_000 }, async () => {
   const built = suite(
     "operation() {}, setUp: () => fs.existsSync('built') ? fs.readFileSync('built') : fs.copyFileSync('source', 'built')",

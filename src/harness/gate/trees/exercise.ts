@@ -45,7 +45,7 @@ export interface Exercised {
   readonly prepared: CalledFunctions;
   /** The JavaScript that ran for each module of interest, by its real path. */
   readonly scripts: Readonly<Record<string, string>>;
-  /** The benchmarks that ran, in order. One of the kind 'process' is left out, because its tools may have caches. */
+  /** The benchmarks that ran, in order. One of the kind 'process' is left out, because its tools may have caches. So is one that throws. */
   readonly benchmarks: readonly ExercisedBenchmark[];
   /** Paths that were used in ways that need not set an access time, such as a test for existence. */
   readonly probed: readonly string[];
@@ -56,7 +56,7 @@ export interface Exercised {
 /**
  * Nothing may be timed in this process afterwards.
  * @param wanted the keys of the benchmarks, and the real paths of the modules whose functions are of interest
- * @throws what the file or a benchmark throws
+ * @throws what the file throws, or what a benchmark throws if none has run
  */
 export async function exercise(
   place: BenchmarkFile,
@@ -87,13 +87,16 @@ export async function exercise(
     const taken = await coverage.take();
     benchmarks.push({ key, setUp, calls: taken.called, elapsedMs, nearby: taken.findNearby(), callMs, hasHelpers: hasHelpers() });
   };
+  const errors: unknown[] = [];
   // The runner's own calls would count for the set-up of the next benchmark.
   await runFile({ ...place, only: NO_BENCHMARK }, async (key, offer) => {
     if (!wanted.names.includes(key)) return;
     prepared ??= (await coverage.take()).called;
     const started = await offer.start();
-    await andThen(run(key, started), started.stop);
+    // What a failed benchmark has called counts for the set-up of the next one, which may use its results.
+    await andThen(run(key, started), started.stop).catch((error: unknown) => errors.push(error));
   });
+  if (benchmarks.length === 0 && errors.length > 0) throw errors[0];
   return { prepared: prepared ?? {}, scripts: coverage.listScripts(), benchmarks, probed: [...probed], copied: [...copied] };
 }
 

@@ -107,6 +107,10 @@ export async function listBenchmarks(
   const broken: BrokenSuite[] = [];
   for (const each of [...base.broken, ...head.broken]) {
     const { side, file, error } = each;
+    if ([base, head].every((list) => needsBrowser(file, list))) {
+      if (side === 'head') skipped.push({ file, reason: 'it needs a browser in both commits' });
+      continue;
+    }
     const isExcluded = wanted.length > 0 && isExcludedBy(filter, file) && !wanted.some((found) => found.file === file);
     if (!isExcluded) broken.push(side === 'base' && (await isUnchanged(file, projects)) ? { ...each, unchanged: true } : each);
     else if (side === 'head') skipped.push({ file, reason: `the filter excludes it, and it is broken: ${error}` });
@@ -120,6 +124,12 @@ export async function listBenchmarks(
     broken,
     skipped,
   };
+}
+
+/** A folder of benchmarks may have the script of a page. A file whose name marks it as a benchmark must load. */
+function needsBrowser(file: string, { broken }: SideList): boolean {
+  const error = broken.find((each) => each.file === file)?.error ?? '';
+  return !/\.bench(mark)?\./.test(file) && /: (document|window) is not defined$/.test(error);
 }
 
 async function isUnchanged(file: string, projects: Projects): Promise<boolean> {

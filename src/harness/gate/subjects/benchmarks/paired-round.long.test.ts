@@ -160,6 +160,19 @@ test('what only one side has is listed apart', async () => {
   expect((await listBenchmarks(projects, { filter: 'other/' }, surroundings())).added).toEqual([]);
 });
 
+test("a page's script is skipped, unless only HEAD needs a browser", async () => {
+  using base = new GatedRepository();
+  using head = new GatedRepository();
+  for (const side of [base, head]) {
+    side.write({ steps: 1, messages: 1 });
+    writeFileSync(join(side.bench, 'page.ts'), 'document.title;');
+  }
+  writeFileSync(join(head.bench, 'new.ts'), 'document.title;');
+  const { broken, skipped } = await listBenchmarks({ base: base.folder, head: head.folder }, {}, surroundings());
+  expect(broken).toMatchObject([{ side: 'head', file: 'bench/new.ts' }]);
+  expect(skipped).toEqual([{ file: 'bench/page.ts', reason: 'it needs a browser in both commits' }]);
+});
+
 test('a file that cannot be loaded, one that ends the process, and a helper cost only themselves', async () => {
   using both = new GatedRepository();
   both.write({ steps: 1, messages: 1 });

@@ -169,7 +169,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('only in HEAD', series(added.map(quote))),
     remark('only in BASE', series(removed.map(quote))),
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
-    ...broken.map(({ error }) => remark('not measured', quote(error))),
+    ...[...new Set(broken.map(({ error }) => error))].map((error) => remark('not measured', quote(error))),
     ...describeAcceptedGaps(gate).map((text) => remark('undecided, but accepted', quote(text))),
     ...entryRemarks(gate),
   ];
