@@ -191,7 +191,7 @@ test('CommonJS files in a folder such as benchmarks/ run if the usual places hav
 });
 
 test(
-  'Benchmark.js runs with the data of each synchronous run, deferred calls and chained suites',
+  'Benchmark.js runs with the data of each synchronous run, deferred calls, chained suites and code in strings',
   { timeout: 180_000 },
   async () => {
     using project = new Project({
@@ -203,6 +203,13 @@ test(
       'bench/awaited.js': `import Benchmark from 'benchmark';
       const run = (name) => new Promise((resolve) => new Benchmark.Suite().add(name, () => JSON.parse('[1]')).on('complete', resolve).run());
       void (async () => { for (const name of ['one', 'two']) await run(name); })();`,
+      'bench/strings.cjs': `const Benchmark = require('benchmark');
+      global.fs = require('node:fs');
+      new Benchmark.Suite()
+        .add({ name: 'counts', setup: 'var calls = 0', fn: 'calls++; JSON.parse("[1]");', teardown: 'fs.writeFileSync("called", String(calls > 1))' })
+        .add({ name: 'parses', fn: 'var list = JSON.parse("[1]")' })
+        .add({ name: 'waits', defer: true, fn: 'setImmediate(() => deferred.resolve())' })
+        .run();`,
       'bench/chain.js': `import Benchmark from 'benchmark';
       const later = (deferred) => setImmediate(() => deferred.resolve());
       new Benchmark.Suite()
@@ -218,6 +225,10 @@ test(
     expect(outcomesOf(await project.measure('chain'))).toEqual(['chain/waits: ok', 'chain/next: ok']);
     expect(outcomesOf(await project.measure('sizes/of-1'))).toEqual(['sizes/of-1-sum: ok']);
     expect(project.read('size')).toBe('1');
+    expect(outcomesOf(await project.measure('strings'))).toEqual(
+      ['counts', 'parses', 'waits'].map((name) => `strings/${name}: ok`),
+    );
+    expect(project.read('called')).toBe('true');
   },
 );
 

@@ -1,5 +1,7 @@
 // Changes the project's Benchmark.js, so that `run` offers the benchmarks to Windtunnel (see offers.ts) instead of measuring them.
 
+import { compileFunction } from 'node:vm';
+import { attempt } from '../../../../runtime/attempt.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { offers, type Started } from './offers.ts';
 
@@ -67,13 +69,33 @@ function emitEnd(emitter: Emitter): void {
   }
 }
 
+interface CompiledTask {
+  readonly fn: (deferred?: unknown) => unknown;
+  readonly teardown: unknown;
+}
+
+/** Runs a `setup` that is a string. The strings of a task share their variables, as they do in Benchmark.js. */
+function compileTask(task: Task): CompiledTask {
+  const { fn, setup, teardown } = task;
+  const source = `${typeof setup === 'string' ? setup : ''}
+    ;return {
+      fn: ${typeof fn === 'string' ? `function (deferred) { ${withResult(fn)}\n}` : 'this.fn'},
+      teardown: ${typeof teardown === 'string' ? `function () { ${teardown}\n}` : 'this.teardown'},
+    };`;
+  return compileFunction(source).call(task) as CompiledTask;
+}
+
+/** Makes a single statement return its value, so that V8 cannot drop its work. */
+function withResult(code: string): string {
+  const returning = `return (${code.replace(/^\s*(var|let|const)\s+\w+\s*=/, '').replace(/;\s*$/, '')}\n);`;
+  return attempt(() => compileFunction(returning)) === undefined ? code : returning;
+}
+
 async function startTask(task: Task): Promise<Started> {
   const call = (work: unknown): unknown => (typeof work === 'function' ? work.call(task) : undefined);
-  const { fn, setup, teardown } = task;
-  if (typeof fn !== 'function' || typeof setup === 'string')
-    throw new Error('code that Benchmark.js gets as a string is not supported: give it a function');
   task.emit('start');
-  call(setup);
+  call(task.setup);
+  const { fn, teardown } = compileTask(task);
   const callDeferred = (): Promise<unknown> =>
     new Promise((resolve) => {
       const deferred = { benchmark: task, resolve };
