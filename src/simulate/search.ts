@@ -26,8 +26,11 @@ export interface SearchResult {
   readonly coverage: ReadonlyMap<string, number>;
 }
 
-/** Time limit for one seed. Normally a seed takes a fraction of a second. */
+/** A seed fails after computing or standing still for this long. Normally it takes a fraction of a second. */
 const LONGEST_SEED_MS = 60_000;
+const LOOKS = 12;
+/** A thread that only answers the looks uses less CPU time than this. */
+const STILL_MS = 20;
 
 /** Simulates seeds on all cores. Resolves when one has failed, or when all are done. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
@@ -60,6 +63,7 @@ class SeedThread {
   #current = Promise.withResolvers<Outcome>();
   #seed = 0;
   #cancelTimer: Cancel = () => {};
+  #news = 0;
 
   constructor({ mutant, nodes, onEvent }: SearchOptions) {
     const workerData: SeedWorkerData = { mutant, nodes, printsEvents: onEvent !== undefined };
@@ -84,6 +88,7 @@ class SeedThread {
     try {
       return await this.#current.promise;
     } finally {
+      this.#news++;
       this.#cancelTimer();
     }
   }
@@ -94,7 +99,23 @@ class SeedThread {
 
   #awaitNews(): void {
     this.#cancelTimer();
-    this.#cancelTimer = systemClock.schedule(LONGEST_SEED_MS, () => this.#current.resolve(endless(this.#seed)));
+    this.#watch(++this.#news, []);
+  }
+
+  /** A busy machine may give the thread a small share of a core. @param usedMs the thread's CPU times at the earlier looks */
+  #watch(news: number, usedMs: readonly number[]): void {
+    const judge = ({ user, system }: NodeJS.CpuUsage): void => {
+      if (news !== this.#news) return;
+      const nowMs = (user + system) / 1_000;
+      const [firstMs = nowMs] = usedMs;
+      const isStill = nowMs - (usedMs.at(-LOOKS) ?? -Infinity) < STILL_MS;
+      if (isStill || nowMs - firstMs >= LONGEST_SEED_MS) this.#current.resolve(endless(this.#seed));
+      else this.#watch(news, [...usedMs, nowMs]);
+    };
+    this.#cancelTimer = systemClock.schedule(LONGEST_SEED_MS / LOOKS, () => {
+      // The request fails if the thread has ended, and its error is then reported.
+      this.#worker.cpuUsage().then(judge, () => {});
+    });
   }
 }
 
