@@ -101,6 +101,6 @@ async function startTask(task: Task): Promise<Started> {
       const deferred = { benchmark: task, resolve };
       fn.call(deferred, deferred);
     });
-  const operation = task.defer === true ? callDeferred : (fn.bind(task) as () => unknown);
+  const operation = task.defer === true ? callDeferred : fn.bind(task);
   return { benchmark: { name: '', operation }, stop: async () => void call(teardown) };
 }
