@@ -1,7 +1,7 @@
 // `windtunnel init SYSTEM LOAD`: writes the scenario that the other commands would run with the same arguments.
 
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { EXIT, ExpectedError, UsageError } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { nameScenario, writeInputSource } from '../../harness/inputs/source/input-source.ts';
@@ -23,7 +23,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
   const empty =
     system.kind === 'compose' &&
     system.files.length > 0 &&
-    system.files.every((path) => !/^\s*[^#\s]/m.test(readSavedTextSync(path)));
+    system.files.every((path) => statSync(path).isFile() && !/^\s*[^#\s]/m.test(readSavedTextSync(path)));
   if (empty) throw new UsageError(`${system.files.join(', ')} has no services: add them, or name another compose file`);
   const options = { isTypeScript: file.endsWith('ts'), say: printNote, maySplit: true };
   const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'unusable' }).catch(async (error: unknown) => {

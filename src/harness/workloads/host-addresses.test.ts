@@ -93,7 +93,7 @@ function notesOn(server: string): string[] {
 }
 
 // Only Linux has further loopback addresses without a setting.
-describe.runIf(process.platform === 'linux')('on the loopback network', () => {
+describe.skipIf(process.platform !== 'linux')('on the loopback network', () => {
   describe.each(Object.entries(PROTOCOLS))('%s', (_, protocol) => {
     test('reaches every address, even with one operation at a time, and a note says so', async () => {
       const [port, counts] = await serveAt(THREE, protocol.create);

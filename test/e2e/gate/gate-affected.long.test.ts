@@ -99,7 +99,7 @@ test('passes if nothing is affected, but --all, --inject and --base HEAD measure
 
 test('says that there is no benchmark before it installs anything', async () => {
   using repository = new GatedRepository();
-  const manifest = { dependencies: {}, scripts: { postinstall: 'exit 7' } };
+  const manifest = { dependencies: { gone: 'file:missing.tgz' } };
   commit(repository, {
     'package.json': JSON.stringify(manifest),
     'bench/old.js': "import 'benny';",

@@ -36,7 +36,8 @@ const CONFLICTS = {
 const listResponses = (text) => text.match(/(?<=response of ).*/g) ?? [];
 
 test.skipIf(!canRun).for([
-  { command: ['gate', '--base=HEAD', '--counts-only'], rounds: 1, sides: 2, ofPlans: /\b(1\d\d) of \1 query plans/ },
+  // The gate runs HEAD's tests a second time, with the agents for SQLite.
+  { command: ['gate', '--base=HEAD', '--counts-only'], rounds: 1, sides: 3, ofPlans: /\b(1\d\d) of \1 query plans/ },
   // The plans of a run are those of statements that were slow, so only a second round can have them.
   ...nightly({ command: ['run'], rounds: 2, sides: 1, ofPlans: /Its plan can use the index/ }),
 ])('the plays end as they do by hand: $command.0', { timeout: 300_000 }, async ({ command, rounds, sides, ofPlans }) => {

@@ -137,11 +137,6 @@ export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonN
     .slice(0, 1);
 }
 
-/** Whether the run's own verdict found too many failures. */
-export function hasTooManyFailures(scenario: ScenarioResult): boolean {
-  return scenario.thresholds.some((each) => !each.passed && isAboutFailures(each)) || findFailedSubject(scenario) !== undefined;
-}
-
 /** Returns why the times of a run cannot be compared with any other. */
 export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
   return findFlawBesideFailures(scenario, side) ?? findFailures(scenario, side);

@@ -30,7 +30,8 @@ import { countingFingerprintOf, fingerprintOf } from '../recorded/environments.t
 import { speedRatio } from '../recorded/machine-speed.ts';
 import { COMPARED_PERCENTILES, countsOfRow, identifyRows } from '../figures/row-figures.ts';
 import { listValues } from '../figures/request-counts.ts';
-import { hasTooManyFailures, listFaultTimes, listRates, SUCCESSES } from '../recorded/scenarios.ts';
+import { hasTooManyFailures } from '../../verdict/too-many-failures.ts';
+import { listFaultTimes, listRates, SUCCESSES } from '../recorded/scenarios.ts';
 import { acceptSkipped, listSelection } from '../recorded/scope.ts';
 import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';

@@ -4,7 +4,7 @@ import { linkWords, findingList, openQuestionList } from '../../text/causes/find
 import { type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { hasTooManyFailures } from '../../../compare/recorded/scenarios.ts';
+import { hasTooManyFailures } from '../../../verdict/too-many-failures.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { type Phrase, quoteLink } from '../../text/layout/phrase.ts';

@@ -12,6 +12,9 @@ const { drivers, folder, ports } = JSON.parse(process.argv[2]);
 const require = createRequire(`${drivers}/`);
 const toValues = (sql) => (sql.includes('?') ? [1] : []);
 let file;
+// Windtunnel notices SQLite by an open file, and those of the plays are open only for a moment.
+globalThis.kept = new DatabaseSync(`${folder}/kept.db`);
+globalThis.kept.exec('CREATE TABLE kept (id)');
 
 /** The referee uses a Unix socket, so no link sees it. */
 const DATABASES = {

@@ -33,11 +33,12 @@ type Sent = {
   times?: number;
   route?: string;
   bytes?: number;
+  error?: string;
 };
 
 function makeSide(statements: Sent[], more = {}) {
   const requests = [...Map.groupBy(statements, ({ route = 'GET /a' }) => route)].flatMap(([name, own]) => {
-    const calls = own.flatMap(({ sql, rows = 1, times = 1 }) => makeCalls(times, { name: sql, to: 'db', rows }));
+    const calls = own.flatMap(({ sql, rows = 1, times = 1, error }) => makeCalls(times, { name: sql, to: 'db', rows, error }));
     return makeRequests(3, { name, calls, responseBytes: own[0].bytes ?? 100, ...more });
   });
   const toReading = (plan) => (typeof plan === 'string' ? { kind: 'unread', reason: plan } : { kind: 'read', plan, ...plan });
@@ -185,6 +186,11 @@ describe('a plan that cannot be read', () => {
   ])('is judged for %s', (_, sql, base, head, expected) =>
     expect(describeAnswers(judge([{ sql, plan: base }], [{ sql, plan: head }]))).toEqual([expected]),
   );
+
+  test('is outside the scope if the query always fails', () => {
+    const sent = [{ sql: LOOKUP, plan: 'it has no schema', error: 'SQLITE_BUSY' }];
+    expect(describeAnswers(judge(sent, sent))).toEqual(['outside the scope']);
+  });
 
   test('fails if the changed query cannot use its index', () => {
     const head = [{ sql: 'SELECT id FROM t WHERE lower(a) = ?', plan: unread(BY_A) }];

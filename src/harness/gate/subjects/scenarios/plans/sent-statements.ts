@@ -15,6 +15,8 @@ export interface SentStatement extends StatementUse {
   readonly route: string | undefined;
   /** Undefined if the database was not asked. */
   readonly reading: PlanReading | undefined;
+  /** Whether each of the route's calls of it failed. Default false. */
+  readonly hasFailed?: boolean;
 }
 
 /** The statements by `planKey`, for each `routeKey`. Those of no route have the key ''. */
@@ -50,6 +52,7 @@ function listOfRoute(requests: readonly SingleRequest[], plans: PlanBook): Map<s
       name: call.name,
       ...findPlan(key, plans),
       route: own[0]?.request.name,
+      hasFailed: own.every(({ calls }) => calls.every(({ error }) => error !== undefined)),
       rows: findTypical(own.map(({ calls }) => countRows(calls))),
       routeRows: findTypical(own.map(({ routeRows }) => routeRows)),
       responseBytes: sizes.length === 0 ? undefined : findTypical(sizes),
