@@ -22,6 +22,8 @@ export class SqlitePlans {
   add(name: string, text: StatementText): void {
     if (this.#hasRaisedLimit(name, text)) this.#read.delete(name);
     if (this.#read.has(name) || this.#read.size + this.#waiting.size >= MAX_STATEMENTS) return;
+    // A run that failed has no schema, and must not replace one that has.
+    if (text.schema === undefined && this.#waiting.has(name)) return;
     if (this.#waiting.has(name) || readSqlShape(name).findsRows) this.#waiting.set(name, text);
   }
 
