@@ -47,7 +47,7 @@ export interface ChangeEffects {
   readonly ranked: ReadonlySet<string>;
   /** HEAD's time in a trial run, divided by BASE's. That is rough, and only says where to look first. */
   readonly ratios: ReadonlyMap<string, number>;
-  /** Time of the trial runs of files that have a benchmark to time. The budget is not for sized benchmarks. */
+  /** Time of the trial runs, without the share of the sized benchmarks in each file. The budget is not for those. */
   readonly spentMs: number;
   /** Changed functions and branches of HEAD that no trial run was seen to run. Empty if a benchmark had no trial run. */
   readonly unreached: readonly string[];
@@ -174,14 +174,16 @@ async function tryInTime(
   options: AffectedOptions,
 ): Promise<CommonBenchmark[]> {
   const { clock, signal, limitMs = Infinity, onNote } = options;
-  const isTimed = benchmarks.some(({ isSized }) => isSized !== true);
-  const leftMs = isTimed ? limitMs - findings.spentMs : Infinity;
+  const timedShare = benchmarks.filter(({ isSized }) => isSized !== true).length / benchmarks.length;
+  const isTimed = timedShare > 0;
+  const leftMs = isTimed ? (limitMs - findings.spentMs) / timedShare : Infinity;
   if (leftMs <= 0) return [];
   const startMs = clock.now();
   using deadline = makeDeadline(clock, leftMs, signal);
   const unaffected = await unaffectedIn(file, benchmarks, changed, findings, { ...options, signal: deadline.signal });
   signal.throwIfAborted();
-  if (isTimed) findings.spentMs += Math.max(clock.now() - startMs, deadline.signal.aborted ? leftMs : 0);
+  findings.spentMs += timedShare * (clock.now() - startMs);
+  if (deadline.signal.aborted) findings.spentMs = Math.max(findings.spentMs, limitMs);
   if (isTimed && findings.spentMs >= limitMs)
     onNote?.(`The trial runs have used up their part of the budget in ${file}, so the benchmarks without one are measured.`);
   return unaffected;
