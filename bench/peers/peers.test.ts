@@ -108,10 +108,12 @@ test.each(['generators', 'clients', 'stores'])(
   (subject) => {
     const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
     const page = read('docs/performance.md');
-    const part = page.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
+    const partOf = (text: string) => text.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
+    const part = partOf(page);
     const [file = 'no result'] = /bench\/peers\/results\/\w+\.json/.exec(part) ?? [];
     const result = peersSchema.parse(JSON.parse(read(file)));
-    expect(withResult(page.replace(part, ''), result, file)).toBe(page);
+    // A result may have further subjects, whose parts come from newer results.
+    expect(partOf(withResult(page.replace(part, ''), result, file))).toBe(part);
     expect(part + read('docs/performance.svg')).not.toMatch(/NaN|undefined/);
     if (subject === 'stores') expect(read('docs/performance.svg')).toBe(speedPlot(result));
   },
