@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { known } from '../../runtime/assert.ts';
+import { onLinux } from '../../runtime/testing/loud-skips.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { runScript } from '../k6/testing/run-script.ts';
 import { reply } from './grpc/testing/server.ts';
@@ -93,7 +94,7 @@ function notesOn(server: string): string[] {
 }
 
 // Only Linux has further loopback addresses without a setting.
-describe.skipIf(process.platform !== 'linux')('on the loopback network', () => {
+describe.skipIf(!onLinux('a name with several addresses'))('on the loopback network', () => {
   describe.each(Object.entries(PROTOCOLS))('%s', (_, protocol) => {
     test('reaches every address, even with one operation at a time, and a note says so', async () => {
       const [port, counts] = await serveAt(THREE, protocol.create);

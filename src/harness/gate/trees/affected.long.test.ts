@@ -234,6 +234,23 @@ test('a trial run that never ends is stopped, and it and the later ones count as
   expect(notes).toEqual([expect.stringContaining('used up their part of the budget in bench/a.js')]);
 });
 
+test("the sized benchmarks' share of a trial run is not charged to the budget", { timeout: 180_000 }, async () => {
+  const common = { 'bench/a.js': suite("operation() {}, setUp: () => fs.readFileSync('data')") };
+  using base = new Project({ ...common, data: '1' });
+  using head = new Project({ ...common, data: '2' });
+  const timed = { id: 'a', files: { base: 'bench/a.js', head: 'bench/a.js' }, names: { base: 'a', head: 'a' } };
+  // The clock stands still until the note at the end of the trial run.
+  let nowMs = 0;
+  const { spentMs } = await findEffects([timed, { ...timed, id: 'sized', isSized: true }], {
+    trees: { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } },
+    clock: { ...systemClock, now: () => nowMs },
+    signal: new AbortController().signal,
+    onStep() {},
+    onNote: () => void (nowMs = 1_000),
+  });
+  expect(spentMs).toBe(500);
+});
+
 test("vitest may load files natively, and the thread of a loader is no benchmark's helper", { timeout: 180_000 }, async () => {
   const library = (version: number) => ({ 'lib.js': `export const same = () => 0; export const changed = () => ${version};` });
   const bench = (name: string) => `import { test } from 'vitest'; import { ${name} } from '../lib.js';

@@ -17,7 +17,7 @@ export type PlanOutcome =
   | { readonly kind: 'unread'; readonly reason: string }
   /** In both commits, other connections cannot see one of its tables. Its other tables have lost no index. */
   | { readonly kind: 'private table' }
-  /** It never ran in one commit, so that commit has no plan for it. */
+  /** The statement always failed in BASE, which therefore has no plan for it. */
   | { readonly kind: 'failed' }
   | {
       readonly kind: 'held';
@@ -114,7 +114,7 @@ function compareEstimates(base: SentStatement, head: SentStatement): PlanOutcome
   const why = head.plan === undefined ? explainUnread(head, 'HEAD') : explainUnread(base, 'BASE');
   const inBase = listIndexes(base);
   const inHead = listIndexes(head);
-  if ([base, head].some((each) => each.hasFailed === true && listIndexes(each) === undefined)) return { kind: 'failed' };
+  if (base.hasFailed === true && inBase === undefined) return { kind: 'failed' };
   if (inBase === undefined || inHead === undefined || isLate(base) !== isLate(head)) return { kind: 'unread', reason: why };
   const shape = readSqlShape(head.name);
   // A table that is gone has no indexes, which must not look like dropped ones.

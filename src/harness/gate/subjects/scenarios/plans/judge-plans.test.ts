@@ -187,9 +187,10 @@ describe('a plan that cannot be read', () => {
     expect(describeAnswers(judge([{ sql, plan: base }], [{ sql, plan: head }]))).toEqual([expected]),
   );
 
-  test('is outside the scope if the query always fails', () => {
+  test('is outside the scope if the query always fails, unless it does so only in HEAD', () => {
     const sent = [{ sql: LOOKUP, plan: 'it has no schema', error: 'SQLITE_BUSY' }];
     expect(describeAnswers(judge(sent, sent))).toEqual(['outside the scope']);
+    expect(describeAnswers(judge([{ sql: LOOKUP, plan: found(BY_A) }], sent))).toEqual(['not answered']);
   });
 
   test('fails if the changed query cannot use its index', () => {

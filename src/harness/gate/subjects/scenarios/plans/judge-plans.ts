@@ -107,7 +107,7 @@ function toQuestion(scenario: string, { head, outcome }: ComparedStatement): Que
   const asked = { topic: TOPIC, name: makeId(scenario, `${head.to}:`, shortenStatement(head.name)) };
   if (outcome.kind === 'private table')
     return { ...asked, answer: 'outside the scope', reason: 'it uses a table that is temporary or never committed' };
-  if (outcome.kind === 'failed') return { ...asked, answer: 'outside the scope', reason: 'it always failed in one commit' };
+  if (outcome.kind === 'failed') return { ...asked, answer: 'outside the scope', reason: 'it always failed in BASE' };
   if (outcome.kind !== 'unread') return { ...asked, answer: 'held' };
   const reason = `the plan of ${shortenStatement(head.name)} could not be compared, because ${outcome.reason}`;
   // A timer may send its statement for the first time when no connection is left to ask on.
