@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { applyRenamings } from '../harness/compare/trends/renamings.ts';
 import type { Recorded } from '../harness/compare/trends/trends.ts';
-import { withCurrentIds } from '../harness/benchmarks/micro/former-ids.ts';
 import { readRenamings } from '../harness/gate/subjects/benchmarks/pairing.ts';
 import { ResultError } from '../harness/result/storage/error.ts';
 import type { OptionSpec } from './command.ts';
@@ -35,6 +34,5 @@ export async function readEach<T>(paths: readonly string[], read: (path: string)
 
 /** Gives each benchmark one id in all results. @throws ResultError if results/renamed.json is invalid */
 export async function unifyIds<T extends Recorded>(results: readonly T[]): Promise<T[]> {
-  const current = withCurrentIds(results, (note) => process.stderr.write(`windtunnel: ${note}\n`));
-  return applyRenamings(current, await readRenamings(join(process.cwd(), 'results', 'renamed.json')));
+  return applyRenamings(results, await readRenamings(join(process.cwd(), 'results', 'renamed.json')));
 }

@@ -174,6 +174,6 @@ test("an entry of the gate's lists still names a fixed request by the id that is
   const question = { topic: 'route', name: 'shop url1: GET /orders/***', route, figure: 'queries' };
   const entry = `url1: GET /orders/${UUID} queries`;
   expect(isNamedBy(entry, { id: `${question.name} queries`, question })).toBe(true);
-  expect(parsePattern(entry).mayExcuse(question)).toBe(true);
+  expect(parsePattern(entry).matches(question)).toBe(true);
   expect(parsePattern(entry.replace('orders', 'carts')).matches(question)).toBe(false);
 });

@@ -18,6 +18,22 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
   return suggestion === undefined ? '' : `; did you mean '${suggestion}'?`;
 }
 
+/**
+ * Returns the name that is nearest to a name of several words. A longer name with all those words comes first, however many letters
+ * it adds: 'POST /graphql GetCart' is the nearest to 'POST /graphql'.
+ */
+export function findNearestName(name: string, candidates: readonly string[]): string | undefined {
+  const words = name.split(' ');
+  const longer = candidates.filter((candidate) => words.every((word) => candidate.split(' ').includes(word)));
+  return longer.toSorted((a, b) => a.length - b.length)[0] ?? closest(name, candidates);
+}
+
+/** Like `didYouMean`, for a name of several words. */
+export function didYouMeanName(name: string, candidates: readonly string[]): string {
+  const suggestion = findNearestName(name, candidates);
+  return suggestion === undefined ? '' : `; did you mean '${suggestion}'?`;
+}
+
 /** Like `didYouMean`, but stricter, because short flags differ in few letters: --json and --on, --proxy and --proto. */
 export function didYouMeanFlag(flag: string, flags: readonly string[]): string {
   const bare = (each: string): string => each.replace(/^-+/, '').toLowerCase();

@@ -1,4 +1,4 @@
-// Checks that the benchmark ids of every release are read, with what the releases measured of one project.
+// Checks that stored benchmarks are paired with today's by their ids, with what the releases measured of one project.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -18,9 +18,6 @@ const [OLD, NEW] = [stored('36c25bba'), stored('9e08637b')];
 const readStored = (path: string): Run => JSON.parse(readFileSync(path, 'utf8')) as Run;
 const idsIn = (path: string): string[] => readStored(path).microbenchmarks.map(({ id }) => id);
 
-/** The ids of each benchmark. 36c25bba measured tinybench's tasks as they were added, which is not how the last two run. */
-const IDS = idsIn(NEW).map((id, at, all) => ({ id, formerId: idsIn(OLD)[at < all.length - 2 ? at : 2 * all.length - 3 - at] }));
-
 const project = new Project(RENAMED_BENCHMARKS);
 const today = join(project.folder, 'run.json');
 const { signal } = new AbortController();
@@ -33,56 +30,36 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => project[Symbol.dispose]());
 
-test('a benchmark has the id of 9e08637b, and states that of 36c25bba', () => {
-  expect(IDS).toContainEqual({ id: 'tiny/small-sort', formerId: 'tiny/sort' });
-  expect(readStored(today).microbenchmarks.map(({ id, formerId = id }) => ({ id, formerId }))).toEqual(IDS);
-});
+test('a benchmark has the id that it had in 9e08637b', () => expect(idsIn(today)).toEqual(idsIn(NEW)));
 
 async function compare(base: string, head: string): Promise<Comparison & { readonly notes: string }> {
   const { out, err } = await windtunnel('compare', base, head, '--format', 'json');
   return { ...(JSON.parse(out) as Comparison), notes: err };
 }
 
-test('compare pairs every benchmark of 36c25bba with the right one of today, and says so', async () => {
-  const { measurements, onlyInBase, onlyInHead, notes } = await compare(OLD, today);
-  expect([onlyInBase, onlyInHead]).toEqual([[], []]);
-  for (const { id, formerId } of IDS) {
-    const median = readStored(OLD).microbenchmarks.find((each) => each.id === formerId)?.nanoseconds?.median;
-    expect(measurements.find(({ name }) => name === id)?.base, id).toMatchObject({ value: median });
-  }
-  expect(notes).toContain('cart/a-b-no-2 of version 0.1 is read as cart/a-b-5a079d, by its order in the file');
+test('compare pairs every benchmark of 9e08637b with that of today', async () => {
   expect(await compare(NEW, today)).toMatchObject({ onlyInBase: [], onlyInHead: [], notes: '' });
 });
 
-test('compare pairs those of 36c25bba and 9e08637b, but for rows of tables and named benches', async () => {
-  expect((await compare(NEW, OLD)).onlyInBase).toEqual(idsIn(NEW).filter((id) => /-add$|-pack$|^tiny/.test(id)));
+test('compare lists the benchmarks of 36c25bba whose ids have changed', async () => {
+  const { onlyInBase } = await compare(OLD, today);
+  expect(onlyInBase).toContain('cart/gr-e-pr-fen');
+  expect(onlyInBase).toEqual(idsIn(OLD).filter((id) => !idsIn(today).includes(id)));
 });
 
-test.each(['cart/größe-prüfen', 'cart/gr-e-pr-fen'])('history has one series for all releases, found by %s', async (metric) => {
+test('renamed.json continues the series of such a benchmark', async () => {
   project.write({
     'results/a/run.json': readFileSync(OLD, 'utf8'),
-    'results/b-gate/gate.json': readFileSync(stored('36c25bba', 'gate.json'), 'utf8'),
-    'results/c/run.json': readFileSync(NEW, 'utf8'),
+    'results/b/run.json': readFileSync(NEW, 'utf8'),
+    'results/renamed.json': JSON.stringify([{ from: 'cart/gr-e-pr-fen', to: 'cart/größe-prüfen' }]),
   });
-  const { out } = await windtunnel(
-    'history',
-    '--results',
-    join(project.folder, 'results'),
-    '--metric',
-    metric,
-    '--format',
-    'json',
-  );
-  const points = new Map((JSON.parse(out) as Trends).series.map((each) => [each.metric, each.points.length]));
-  expect([points.get('cart/größe-prüfen median'), points.get('cart/größe-prüfen in gates')]).toEqual([2, 1]);
+  const history = start(['history', '--metric', 'cart/größe-prüfen', '--format', 'json'], { cwd: project.folder });
+  await history.ended;
+  const { series } = JSON.parse(history.out()) as Trends;
+  expect(series.find(({ metric }) => metric === 'cart/größe-prüfen median')?.points).toHaveLength(2);
 });
 
-test('micro selects benchmarks by their ids in 36c25bba', { timeout: 120_000 }, async () => {
-  expect(await measure('gr-e/parse')).toMatchObject([{ id: 'größe/parse' }]);
-  expect(await measure('cart/size-i-10')).toMatchObject([{ id: 'cart/size-10-add' }]);
-});
-
-test('the gate reads the ids of 36c25bba in its filter and its lists', { timeout: 120_000 }, async () => {
+test('the gate opens lists with ids of 36c25bba, and suggests those of today', { timeout: 120_000 }, async () => {
   using repository = new GatedRepository();
   writeFileSync(join(repository.bench, 'größe.js'), RENAMED_BENCHMARKS['bench/größe.js'] ?? '');
   const [, commit] = [1, 2].map((steps) => repository.commit({ steps, messages: 1 }));
@@ -90,15 +67,14 @@ test('the gate reads the ids of 36c25bba in its filter and its lists', { timeout
   const results = join(repository.folder, 'results');
   mkdirSync(results);
   writeFileSync(join(results, 'accepted.json'), JSON.stringify([entry]));
-  writeFileSync(join(results, 'thresholds.json'), JSON.stringify([{ benchmark: 'gr-e/*', change: '10%' }]));
+  writeFileSync(join(results, 'thresholds.json'), JSON.stringify([{ benchmark: 'gr-e/parse', change: '10%' }]));
   // The budget ends before any verdict, so no time can change the outcome, and the acceptance stays unused.
-  const gate = start(['gate', '--base', 'HEAD~1', '--filter', 'gr-e/', '--budget', '1ms', '--format', 'json'], {
+  const gate = start(['gate', '--base', 'HEAD~1', '--filter', 'größe/', '--budget', '1ms', '--format', 'json'], {
     cwd: repository.folder,
   });
   await gate.ended;
-  expect(gate.err()).toContain('thresholds.json: gr-e/* is applied to größe/parse');
   expect(JSON.parse(gate.out())).toMatchObject({
-    subjects: [{ id: 'größe/parse', formerId: 'gr-e/parse' }],
-    unused: [{ ...entry, benchmark: 'größe/parse' }],
+    unused: [entry],
+    unmatched: ['thresholds.json', 'accepted.json'].map((file) => ({ file, benchmark: 'gr-e/parse', nearest: 'größe/parse' })),
   });
 });

@@ -75,6 +75,6 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
   readonly virtualMachine?: VirtualMachine;
-  /** Receives notes for the user, such as that accepted.json or thresholds.json uses ids of version 0.1. */
+  /** Receives notes for the user. */
   readonly onNote?: (note: string) => void;
 }

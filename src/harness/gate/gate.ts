@@ -192,10 +192,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   const metrics = groups
     .flatMap(({ experiments }) => experiments)
     .flatMap((each) => [each.id, ...each.metrics.map(({ id }) => id)]);
-  const inUse = {
-    thresholds: lists.thresholds,
-    measured: [...metrics, ...listings.flatMap((each) => each.lists?.translated ?? [])],
-  };
+  const inUse = { thresholds: lists.thresholds, measured: metrics };
   return { gate: concludeGate(result, { ...rules, ...inUse, planned, answers, isUnpaired }), profiles };
 }
 

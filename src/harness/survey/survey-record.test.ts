@@ -41,14 +41,12 @@ test('the figures count statements and calls apart, and control only in the byte
       calls: [...makeCalls(count, { rows: 5 }), ...others],
       responseBytes: 100 * count,
       cpuMs: mapOf({ api: 10 * count, db: 1, replica: 2, worker: 90 }),
-      formerName: 'GET /old',
       isEmptyList: true,
     }),
   );
   const links = [TO_DB, { from: 'api', to: 'bank' }, { from: 'worker', to: 'db' }];
   expect(record(single, { links }).route).toStrictEqual({
     ...ROUTE,
-    formerName: 'GET /old',
     sent: 3,
     failed: 0,
     emptyList: true,

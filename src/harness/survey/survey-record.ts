@@ -33,7 +33,7 @@ export function recordRoutes(reading: SurveyReading, ofLoad: readonly SentReques
   const [sentOf, singleOf] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
   const [inWarmUp, inLoad] = [Map.groupBy(reading.warmUp, routeKey), new Set(expected.map(routeKey))];
   const all = new Map([...reading.warmUp, ...reading.sent, ...expected].map((request) => [routeKey(request), request]));
-  return [...all].map(([key, { load, name, formerName }]): RouteState => {
+  return [...all].map(([key, { load, name }]): RouteState => {
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
     const failed = sent.filter(({ outcome }) => outcome !== 'ok');
     const last = failed.at(-1);
@@ -52,7 +52,6 @@ export function recordRoutes(reading: SurveyReading, ofLoad: readonly SentReques
       route: {
         load,
         name: hideSecrets(name),
-        ...(formerName !== undefined && { formerName: hideSecrets(formerName) }),
         sent: sent.length,
         failed: failed.length,
         ...(last !== undefined && { failure: describeFailure(last) }),

@@ -8,7 +8,8 @@ import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { type FileKind, kindOf, listRelativeImports, NAMED_BENCHMARK } from './file-kind.ts';
 import { chooseVitest, findRoot, findVitest } from './runners/vitest-project.ts';
 import { askVitest } from './runners/vitest-servers.ts';
-import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
+import type { Suite } from './benchmark.ts';
+import { loadSuite, SuiteError } from './suite-file.ts';
 
 /** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
@@ -154,13 +155,13 @@ export async function whereBenchmarksAre(
 }
 
 export interface DiscoveredSuites {
-  readonly suites: readonly (NamedSuite & { readonly file: string })[];
+  readonly suites: readonly (Suite & { readonly file: string })[];
   readonly errors: readonly SuiteError[];
 }
 
 /** Loads the suites into this process. See `suiteFiles` for the arguments. */
 export async function discoverSuites(project: string, patterns?: readonly string[]): Promise<DiscoveredSuites> {
-  const suites = new Map<string, { suite: NamedSuite; path: string }>();
+  const suites = new Map<string, { suite: Suite; path: string }>();
   const errors: SuiteError[] = [];
   for (const path of await suiteFiles(project, patterns)) {
     try {

@@ -15,7 +15,6 @@ import { known } from '../../../runtime/assert.ts';
 import type { Benchmark } from './benchmark.ts';
 import { watchCompilerTime } from './compiler-time.ts';
 import type { Skipped } from './discover.ts';
-import type { SuiteNames } from './filter.ts';
 import { loadSuite } from './suite-file.ts';
 import { BenchmarkWarmer } from './warm-up.ts';
 
@@ -43,7 +42,7 @@ export type FileJob =
   | SuiteJob;
 
 export interface FoundSuites {
-  readonly suites: readonly (SuiteNames & { readonly file: string })[];
+  readonly suites: readonly { readonly name: string; readonly file: string }[];
   readonly broken: readonly Skipped[];
 }
 
@@ -81,7 +80,7 @@ async function carryOut(job: FileJob): Promise<unknown> {
   if (job.do === 'measure-suite') return await tell({ is: 'measured-suite', results: await measureSuite(job, options) });
   return await runFile(job, async (key, offer) => {
     if (key !== job.benchmark.key) return;
-    const { name, formerId } = job.benchmark;
+    const { name } = job.benchmark;
     const id = `${job.suite}/${name}`;
     const prepare = async () => {
       const { benchmark, stop } = await offer.start();
@@ -89,8 +88,7 @@ async function carryOut(job: FileJob): Promise<unknown> {
     };
     // Take the last result: a hook that fails before or after the benchmark adds a failed result.
     const result = (await runSuites([{ name: job.suite, prepare }], options)).at(-1);
-    if (result !== undefined)
-      await tell({ is: 'measured', result: { ...result, id, ...(formerId !== undefined && { formerId }) } });
+    if (result !== undefined) await tell({ is: 'measured', result: { ...result, id } });
   });
 }
 

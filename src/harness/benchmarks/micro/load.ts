@@ -6,16 +6,15 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { type FileKind, kindOf, listRelativeImports, NAMED_BENCHMARK } from './file-kind.ts';
-import { canContain, nameSuite, type SuiteNames } from './filter.ts';
-import { makeFormerNames, makeIds } from './former-ids.ts';
-import { type ListedBenchmark, nameBenchmarks } from './names.ts';
+import { canContain } from './filter.ts';
+import { type ListedBenchmark, nameBenchmarks, suiteNameFor } from './names.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { hookModules } from './runners/module-hooks.ts';
 import { type Offer, offers } from './runners/offers.ts';
 import { runScript } from './runners/script.ts';
-import { findFormerTitles } from './runners/table-rows.ts';
 import { chooseVitest } from './runners/vitest-project.ts';
-import { loadSuite, type NamedSuite, SuiteError, suiteOf } from './suite-file.ts';
+import type { Suite } from './benchmark.ts';
+import { loadSuite, SuiteError, suiteOf } from './suite-file.ts';
 
 /** Node's flags for a process that calls `runFile`. vitest's use of `import.meta.resolve` needs this flag. */
 export const NODE_FLAGS = ['--experimental-import-meta-resolve'];
@@ -39,8 +38,8 @@ export interface BenchmarkFile {
 export async function runFile(
   place: BenchmarkFile,
   visit: (key: string, offer: Offer) => Promise<void>,
-  wants: (suite: SuiteNames) => boolean = () => true,
-): Promise<NamedSuite | undefined> {
+  wants: (suite: string) => boolean = () => true,
+): Promise<Suite | undefined> {
   const { project, file, forbidden } = place;
   const kind = kindOf(join(project, file));
   offers.begin(visit, place.only);
@@ -49,7 +48,7 @@ export async function runFile(
     if (error instanceof SuiteError) throw error;
     throw new SuiteError(file, `${offers.count === 0 ? 'cannot be loaded' : 'failed'}: ${errorMessage(error)}`, { cause: error });
   });
-  if (suite === undefined || !wants(suite)) return suite;
+  if (suite === undefined || !wants(suite.name)) return suite;
   const prepared = await suite.prepare();
   try {
     for (const benchmark of prepared.benchmarks)
@@ -68,7 +67,7 @@ export async function runFile(
 /** Matches vitest options that can change what a benchmark does, so that it must not run without vitest. */
 const DECISIVE_OPTIONS = /\b(alias|define|plugins|setupFiles|globalSetup|environment|env)(?=\s*:)/;
 
-async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<NamedSuite | undefined> {
+async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<Suite | undefined> {
   if (kind.is === 'unsupported') return leaveOut(kind.reason);
   const path = join(project, file);
   const isJsx = file.endsWith('x');
@@ -117,8 +116,6 @@ function importsVitestByHelper(path: string, text: string): boolean {
 
 export interface Listing {
   readonly suite: string;
-  /** The suite's name in version 0.1. */
-  readonly formerSuite: string;
   readonly benchmarks: readonly ListedBenchmark[];
   /** Reasons why the file, or a part of it, is skipped. These are not errors. */
   readonly notes: readonly string[];
@@ -133,11 +130,10 @@ export interface Listing {
 export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listing> {
   const { project, file } = place;
   const kind = kindOf(join(project, file));
-  const names = nameSuite(file);
-  const empty = { suite: names.name, formerSuite: names.formerName, benchmarks: [], notes: [] };
+  const empty = { suite: suiteNameFor(file), benchmarks: [], notes: [] };
   // Files that export no suite are named after their path, so they can be filtered without loading them. Only a suite chooses its
   // own name.
-  if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(names, filter)) return { ...empty, isReusable: true };
+  if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(empty.suite, filter)) return { ...empty, isReusable: true };
   const found: Offer[] = [];
   const suite = await runFile(
     place,
@@ -145,15 +141,8 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
     (each) => canContain(each, filter),
   );
   if (suite !== undefined) {
-    const { name: current, formerName: former = current } = suite;
-    const benchmarks = found.map(({ path: [name = ''], counts, isSized }) => ({
-      name,
-      counts,
-      isSized,
-      key: name,
-      formerId: makeIds(`${current}/${name}`, `${former}/${name}`).formerId,
-    }));
-    return { ...empty, suite: current, formerSuite: former, benchmarks, isReusable: kind.is === 'suite' };
+    const benchmarks = found.map(({ path: [name = ''], counts, isSized }) => ({ name, counts, isSized, key: name }));
+    return { ...empty, suite: suite.name, benchmarks, isReusable: kind.is === 'suite' };
   }
   const isSilent = found.length + offers.notes.size === 0 && NAMED_BENCHMARK.test(basename(file));
   const notes = isSilent
@@ -161,25 +150,7 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
         'it exports no suite, and runs no benchmark of vitest, tinybench, mitata or Benchmark.js. Add a benchmark to the file, or rename the file if it is not meant to have one',
       ]
     : [...offers.notes];
-  const former = findFormerNames(found);
-  const benchmarks = nameBenchmarks(found).map((each, at) => ({
-    ...each,
-    formerId: makeIds(`${names.name}/${each.name}`, `${names.formerName}/${former[at]}`).formerId,
-  }));
-  return { ...empty, benchmarks, notes, isReusable: false };
-}
-
-/**
- * Returns the benchmarks' names in version 0.1. That version numbered tinybench's tasks in the order in which they were added,
- * not in the order in which they ran.
- */
-function findFormerNames(found: readonly Offer[]): (string | undefined)[] {
-  const file = found.find(({ tasks }) => tasks !== undefined)?.tasks?.[0];
-  const titles = file && findFormerTitles(file);
-  const titleOf = ({ path, tasks }: Offer): string => path.map((name, at) => titles?.get(tasks?.[at + 1]) ?? name).join(' ');
-  const added = found.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0));
-  const names = makeFormerNames(added.map(titleOf));
-  return found.map((offer) => names[added.indexOf(offer)]);
+  return { ...empty, benchmarks: nameBenchmarks(found), notes, isReusable: false };
 }
 
 export interface LoadedBenchmark {

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { kindOf, listRelativeImports } from './file-kind.ts';
-import { canContain, nameSuite } from './filter.ts';
-import { slugOf } from './names.ts';
+import { canContain } from './filter.ts';
+import { slugOf, suiteNameFor } from './names.ts';
 
 /** Matches a call that names a benchmark or a group, and captures the title if that is a fixed text. */
 const TITLED_CALL =
@@ -22,9 +22,9 @@ export function mayMatch(project: string, file: string, filter: string): boolean
   const kind = kindOf(path);
   // A suite chooses its own name.
   if (filter === '' || (kind.is !== 'vitest' && kind.is !== 'script')) return true;
-  const suite = nameSuite(file);
+  const suite = suiteNameFor(file);
   if (filter.includes('/')) return canContain(suite, filter);
-  if (suite.name.includes(filter) || suite.formerName.includes(filter)) return true;
+  if (suite.includes(filter)) return true;
   const titles = [...kind.text.matchAll(TITLED_CALL)].map((call) => call[2]);
   if (titles.length === 0 || titles.includes(undefined) || OTHER_NAMES.test(kind.text)) return true;
   const hasHelper = listRelativeImports(path, kind.text).some((each) => /\bbench|\bmitata\b/i.test(kindOf(each).text));

@@ -15,13 +15,13 @@ export function slugOf(text: string): string {
 }
 
 /** Prefixes a suite's name with its folders ('core' for packages/core/bench) to avoid clashes. */
-export function suiteNameFor(path: string, own?: string, toSlug: (text: string) => string = slugOf): string {
+export function suiteNameFor(path: string, own?: string): string {
   const parts = path.split('/');
   const file = (parts.pop() as string).replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, '');
-  const name = own ?? toSlug(file);
+  const name = own ?? slugOf(file);
   const folders = parts
     .filter((part) => !PLAIN_FOLDERS.test(part))
-    .map(toSlug)
+    .map(slugOf)
     .join('-');
   return folders === '' || name === folders || name.startsWith(`${folders}-`) ? name : `${folders}-${name}`;
 }
@@ -41,8 +41,6 @@ export interface ListedBenchmark {
   /** Present if the benchmark has counts: 'only' if it cannot be timed. */
   readonly counts?: 'only' | 'too' | undefined;
   readonly isSized?: boolean | undefined;
-  /** The benchmark's whole id in version 0.1, if it differs from the current one. */
-  readonly formerId?: string | undefined;
 }
 
 function titleOf({ path, group }: RealName): string {

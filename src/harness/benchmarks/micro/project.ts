@@ -13,7 +13,8 @@ import { benchmarkFiles, type Skipped } from './discover.ts';
 import type { FileJob, FileNews, FoundSuites, RepeatPlan } from './file-program.ts';
 import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
-import { canContain, isExcludedBy, matchesFilter, nameSuite } from './filter.ts';
+import { canContain, isExcludedBy } from './filter.ts';
+import { suiteNameFor } from './names.ts';
 import { kindOf } from './file-kind.ts';
 import { mayMatch } from './may-match.ts';
 import type { ListedBenchmark } from './names.ts';
@@ -79,7 +80,7 @@ export async function measureProject(project: string, options: ProjectOptions): 
   const passedOver: string[] = [];
   const steps = found.suites.map((suite): SuiteStep => ({
     name: suite.name,
-    run: async (repeat) => (canContain(suite, filter) ? measureSuite(project, suite.file, options, repeat) : []),
+    run: async (repeat) => (canContain(suite.name, filter) ? measureSuite(project, suite.file, options, repeat) : []),
   }));
   const loaded = new Set([...found.suites, ...found.broken].map(({ file }) => file));
   const list = async (file: string): Promise<void> => {
@@ -91,7 +92,7 @@ export async function measureProject(project: string, options: ProjectOptions): 
     if (listing === undefined) return;
     const listed = listing;
     skipped.push(...listed.notes.map((reason) => ({ file, reason })));
-    if (!canContain({ name: listed.suite, formerName: listed.formerSuite }, filter)) passedOver.push(listed.suite);
+    if (!canContain(listed.suite, filter)) passedOver.push(listed.suite);
     if (listed.benchmarks.length === 0) return;
     if (steps.some(({ name }) => name === listed.suite))
       broken.push({
@@ -102,7 +103,7 @@ export async function measureProject(project: string, options: ProjectOptions): 
   };
   for (const file of all.files.filter((each) => !loaded.has(each))) {
     if (mayMatch(project, file, filter)) await list(file);
-    else passedOver.push(nameSuite(file).name);
+    else passedOver.push(suiteNameFor(file));
   }
   steps.sort((a, b) => (a.name < b.name ? -1 : 1));
   const results = await repeatSuites(steps, options);
@@ -213,7 +214,7 @@ async function measureFile(
   const { suite } = listing;
   const { filter = '' } = options;
   const benchmarks = listing.benchmarks.filter(
-    ({ name, formerId }) => ids?.includes(`${suite}/${name}`) ?? matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
+    ({ name }) => ids?.includes(`${suite}/${name}`) ?? `${suite}/${name}`.includes(filter),
   );
   const measure = async (benchmark: ListedBenchmark, only: string | undefined): Promise<Microbenchmark | undefined> => {
     let result: Microbenchmark | undefined;

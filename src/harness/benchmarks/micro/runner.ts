@@ -6,15 +6,12 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Microbenchmark, Speed, ThreadUse } from '../../result/schema.ts';
 import { primeLoops } from './batch.ts';
-import type { Benchmark, PreparedSuite } from './benchmark.ts';
+import type { Benchmark, PreparedSuite, Suite } from './benchmark.ts';
 import { failed } from './doubts.ts';
-import { matchesFilter } from './filter.ts';
-import { type BenchmarkIds, makeIds } from './former-ids.ts';
 import { measure } from './measure.ts';
 import { slugOf } from './names.ts';
 import { primeSpeedCheck } from './quiet-time.ts';
 import { isTimed } from './ready-benchmark.ts';
-import type { NamedSuite } from './suite-file.ts';
 import type { BenchmarkWarmer } from './warm-up.ts';
 
 export interface MicroProgress {
@@ -62,7 +59,7 @@ export interface MicroOptions {
  * 'suite/close' are reported too, even if these ids do not pass the filter.
  * @throws RangeError for a bad time budget
  */
-export async function runSuites(suites: readonly NamedSuite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
+export async function runSuites(suites: readonly Suite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
   const { timeBudgetMs = 500, clock = systemClock, signal = new AbortController().signal } = options;
   if (!(timeBudgetMs > 0 && timeBudgetMs < Infinity)) throw new RangeError(`timeBudgetMs must be > 0, not ${timeBudgetMs}`);
   const { timeLimitMs = chooseTimeLimitMs(timeBudgetMs), now, warmer } = options;
@@ -75,11 +72,10 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
       const wanted = selected(suite, prepared, options.filter, results);
       const benchmarks = options.onLeftOut === undefined ? wanted : wanted.filter(isTimed).slice(0, 1);
       for (const each of wanted)
-        if (!benchmarks.includes(each)) options.onLeftOut?.({ id: idsOf(suite, each).id, isTimed: isTimed(each) });
+        if (!benchmarks.includes(each)) options.onLeftOut?.({ id: makeBenchmarkId(suite, each), isTimed: isTimed(each) });
       let after: Speed | undefined;
       for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
-        const ids = idsOf(suite, benchmark);
-        const { id } = ids;
+        const id = makeBenchmarkId(suite, benchmark);
         const place = { id, suiteIndex, suiteCount: suites.length, benchmarkIndex, benchmarkCount: benchmarks.length };
         options.onProgress?.(place);
         await turnEventLoop();
@@ -92,7 +88,6 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
         after = options.speedNow?.();
         const result = {
           ...measured,
-          ...ids,
           ...(before && after && { speed: between(before, after) }),
           ...(thread && { thread }),
         };
@@ -129,7 +124,7 @@ function between(before: Speed, after: Speed): Speed {
   };
 }
 
-async function withPrepared(suite: NamedSuite, results: Microbenchmark[], use: (prepared: PreparedSuite) => Promise<void>) {
+async function withPrepared(suite: Suite, results: Microbenchmark[], use: (prepared: PreparedSuite) => Promise<void>) {
   let prepared: PreparedSuite;
   try {
     prepared = await suite.prepare();
@@ -150,15 +145,14 @@ async function withPrepared(suite: NamedSuite, results: Microbenchmark[], use: (
 
 /** Returns the benchmarks that pass the filter. Invalid or duplicate names become failed results, because names are ids. */
 function selected(
-  suite: NamedSuite,
+  suite: Suite,
   { benchmarks }: PreparedSuite,
   filter: MicroOptions['filter'],
   results: Microbenchmark[],
 ): Benchmark[] {
   const names = new Set<string>();
   return benchmarks.filter((benchmark) => {
-    const ids = idsOf(suite, benchmark);
-    const { id } = ids;
+    const id = makeBenchmarkId(suite, benchmark);
     if (names.has(benchmark.name)) {
       results.push(failed(id, new Error(`the suite has two benchmarks with the same name: rename one`)));
       return false;
@@ -169,10 +163,10 @@ function selected(
       return false;
     }
     // Use search(), because test() is stateful on a global regular expression.
-    return filter === undefined || (typeof filter === 'string' ? matchesFilter(ids, filter) : id.search(filter) >= 0);
+    return filter === undefined || (typeof filter === 'string' ? id.includes(filter) : id.search(filter) >= 0);
   });
 }
 
-function idsOf({ name, formerName = name }: NamedSuite, benchmark: Benchmark): BenchmarkIds {
-  return makeIds(`${name}/${benchmark.name}`, `${formerName}/${benchmark.name}`);
+function makeBenchmarkId(suite: Suite, benchmark: Benchmark): string {
+  return `${suite.name}/${benchmark.name}`;
 }

@@ -5,7 +5,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { importUserModule } from '../../../runtime/user-modules.ts';
 import type { Suite } from './benchmark.ts';
-import { nameSuite, type SuiteNames } from './filter.ts';
+import { suiteNameFor } from './names.ts';
 import { hookModules } from './runners/module-hooks.ts';
 
 export class SuiteError extends ExpectedError {
@@ -19,13 +19,11 @@ export class SuiteError extends ExpectedError {
   }
 }
 
-export type NamedSuite = Suite & SuiteNames;
-
 /**
  * Loads a file's suite. Resolves with undefined if the module has none, such as a helper.
  * @throws SuiteError
  */
-export async function loadSuite(project: string, path: string, forbidden?: string): Promise<NamedSuite | undefined> {
+export async function loadSuite(project: string, path: string, forbidden?: string): Promise<Suite | undefined> {
   hookModules({ root: project, forbidden });
   const module = await importUserModule(join(project, path)).catch((error: unknown) => {
     throw new SuiteError(path, `cannot be loaded: ${errorMessage(error)}`, { cause: error });
@@ -37,9 +35,9 @@ export async function loadSuite(project: string, path: string, forbidden?: strin
  * Returns a module's suite, if it has one.
  * @throws SuiteError if the default export looks like a suite but is invalid
  */
-export function suiteOf(path: string, module: { readonly default?: unknown }): NamedSuite | undefined {
+export function suiteOf(path: string, module: { readonly default?: unknown }): Suite | undefined {
   const exported = exportedBy(module);
-  return isSuiteLike(exported) ? { ...checked(path, exported), ...nameSuite(path, exported.name) } : undefined;
+  return isSuiteLike(exported) ? { ...checked(path, exported), name: suiteNameFor(path, exported.name) } : undefined;
 }
 
 /** The default export. In a module that was compiled to CommonJS, it is one level deeper. */

@@ -1,4 +1,4 @@
-// Joins the rows of one result that the other result has as a single row, as one of version 0.20 has all GraphQL operations.
+// Joins the rows of one result that the other result has as a single row, because only that run has learned their slugs.
 
 import { sum } from '../../../runtime/sum.ts';
 import { routeKey } from '../../observe/calls/call.ts';
@@ -41,15 +41,11 @@ function findOtherNames({ steps = [], routes = [] }: ScenarioResult, other: Scen
   const inOther = new Set(other.steps?.map(nameCell).map(keyOf));
   const records = new Map(routes.map((route) => [keyOf(route), route]));
   const names = new Map<string, string>();
-  for (const { isFixed, formerName, ...route } of other.routes === undefined ? routes : [])
-    if (isFixed && formerName !== undefined) names.set(keyOf(route), formerName);
   for (const row of steps.map(nameCell)) {
     if (inOther.has(keyOf(row))) continue;
     // An older result has no records.
     const route = records.get(keyOf(row)) ?? parseRoute(row.name);
-    // In a result with records, the former name is the route of the requests without an operation.
-    const formerName = other.routes === undefined ? records.get(keyOf(row))?.formerName : undefined;
-    const candidates = [formerName, ...listSlugPatterns(route).map(({ name }) => name)];
+    const candidates = listSlugPatterns(route).map(({ name }) => name);
     const name = candidates.find((each) => inOther.has(keyOf({ ...row, name: each })));
     if (name !== undefined) names.set(keyOf(row), name);
   }

@@ -1,6 +1,5 @@
 // Applies results/renamed.json to recorded results.
 
-import { renameIn } from '../../benchmarks/micro/former-ids.ts';
 import type { Recorded } from './trends.ts';
 
 /** Gives a benchmark its new id in the results that lack this id, if any other result has it. */
@@ -22,6 +21,7 @@ export function applyRenamings<T extends Recorded>(
         if (recorded.has(current) && !own.includes(current)) ids.set(id, current);
       }
     }
-    return { ...result, ...renameIn(result, ids) };
+    const microbenchmarks = result.microbenchmarks.map((each) => ({ ...each, id: ids.get(each.id) ?? each.id }));
+    return { ...result, microbenchmarks };
   });
 }

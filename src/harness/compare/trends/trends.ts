@@ -41,7 +41,7 @@ import { listFixedRoutes } from '../../result/routes/identify-route.ts';
 interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
   /** The labels without the request's path, and with the path alone, by which --metric also finds the series. */
-  readonly formerLabels?: readonly string[];
+  readonly otherLabels?: readonly string[];
   readonly unit: TrendUnit;
   readonly better: Trend['better'];
   readonly value: number;
@@ -89,7 +89,6 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
   const byMetric = new Map<string, SeriesState[]>();
   // Reference speed of each machine: the first one that was measured on it (see yardstick.ts).
   const speeds = new Map<number, Speed>();
-  const formerIds = new Map(runs.flatMap(formerIdsOf));
   const rename = makeCommonNames(runs.flatMap((run) => (run.schema === 'foreign' ? run.figures : [])));
   for (const { result, branch } of placeResults(origins, graph)) {
     const { run } = result;
@@ -107,7 +106,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     const name = nameOf(run);
     const changesSince = new Map<MachineFacts, string[]>();
     for (const reading of readings) {
-      if (metric !== '' && !isNamed(reading, metric, formerIds)) continue;
+      if (metric !== '' && !isNamed(reading, metric)) continue;
       const { value, samples, condition = '', counts, tolerance } = reading;
       const machine =
         counts === undefined || run.schema === 'foreign' ? own : machines.addCounting(countingFingerprintOf(run.environment));
@@ -161,16 +160,15 @@ interface SeriesState {
 }
 
 function beginSeries(
-  { value: _value, samples: _samples, condition: _condition, counts: _counts, formerLabels: _labels, ...what }: TrendReading,
+  { value: _value, samples: _samples, condition: _condition, counts: _counts, otherLabels: _labels, ...what }: TrendReading,
   place: Pick<Trend, 'machine' | 'variant'>,
   branch: string | undefined,
 ): GrowingTrend {
   return { ...what, ...place, ...(branch !== undefined && { branch }), points: [], counts: [] };
 }
 
-function isNamed({ metric, label = '', formerLabels = [] }: TrendReading, text: string, formerIds: Map<string, string>): boolean {
-  const formerMetric = metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
-  return [metric, formerMetric, ...formerLabels, label].some((each) => each.toLowerCase().includes(text.toLowerCase()));
+function isNamed({ metric, label = '', otherLabels = [] }: TrendReading, text: string): boolean {
+  return [metric, ...otherLabels, label].some((each) => each.toLowerCase().includes(text.toLowerCase()));
 }
 
 function describeAttempt(run: Run | Recording): Pick<MeasuredResult, 'selection' | 'subjects'> {
@@ -193,13 +191,6 @@ function describeMachine(run: Recorded, defaultName: string | undefined): Machin
 
 export function commitOf(run: Recorded): string | undefined {
   return run.schema === 'foreign' ? run.commit : run.environment.git?.commit;
-}
-
-/** Pairs of a benchmark's id and its id in version 0.1, where they differ. */
-function formerIdsOf(run: Recorded): [string, string][] {
-  if (run.schema === 'foreign') return [];
-  const benchmarks = run.schema === 'windtunnel-gate' ? run.subjects : run.microbenchmarks;
-  return benchmarks.flatMap(({ id, formerId }): [string, string][] => (formerId === undefined ? [] : [[id, formerId]]));
 }
 
 /** Removes duplicates: results/baseline is a copy of a result that may still exist. */
@@ -304,7 +295,7 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     const paths = fixed.flatMap(({ load, method, path }) => (load === row.load ? `${method} ${path}` : []));
     const label = (figure: string): Partial<TrendReading> => ({
       label: `${name} ${row.labelWithPath ?? row.label} ${showFigure(figure)}`,
-      formerLabels: [row.label, ...paths].map((each) => `${name} ${each} ${showFigure(figure)}`),
+      otherLabels: [row.label, ...paths].map((each) => `${name} ${each} ${showFigure(figure)}`),
     });
     const hasTimes = isTimed && (!isFailing || (row.kind === 'request' && row.failed === 0));
     const percentiles = COMPARED_PERCENTILES.filter((word) => hasTimes && !restsOnFewSamples(row.timed, word));

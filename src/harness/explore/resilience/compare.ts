@@ -4,7 +4,6 @@ import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '..
 import { FAILURES } from './failures/registry.ts';
 import { judgeQuestions } from '../../verdict/questions.ts';
 import { answerComparison, hasMissed } from './comparison-questions.ts';
-import { splitFormerColumns } from './former-columns.ts';
 
 interface CellState {
   readonly text: string;
@@ -14,8 +13,7 @@ interface CellState {
 }
 
 /** The exit code is 99 for a new weakness that is not accepted, and 96 if one may have been missed. */
-export function compareResilience(stored: Resilience, head: Resilience): ResilienceComparison {
-  const base = splitFormerColumns(stored, head);
+export function compareResilience(base: Resilience, head: Resilience): ResilienceComparison {
   const ids = new Set([...head.rows, ...base.rows].map(({ id }) => id));
   const operations = [...new Set([...head.operations, ...base.operations]), undefined];
   const changes: CellChange[] = [];

@@ -7,7 +7,6 @@ import { CHECK_FAILED } from '../../result/evidence.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { showOperation } from '../../result/shown-names.ts';
 import { listFixedRoutes } from '../../result/routes/identify-route.ts';
-import type { Route } from '../../result/parts/routes.ts';
 
 export interface OperationId {
   /** The heading of its column, such as 'GET /orders'. */
@@ -15,8 +14,6 @@ export interface OperationId {
   readonly load: string;
   /** Name of the operation in the results of its load, such as 'GET'. */
   readonly operation: string;
-  /** The two names up to version 0.20, if they differ. */
-  readonly former?: Pick<OperationId, 'name' | 'operation'>;
   /** Whether it is a request inside a flow. */
   readonly isStep: boolean;
   /** Set if it is no request, but a check or the iteration of a flow. See `groupAssertions`. */
@@ -38,7 +35,7 @@ export function groupCalls(calls: readonly Call[], loads: Loads): Operation[] {
     const hiddenKind = isFlow(workload) && own.some(({ kind }) => kind === 'step') ? 'operation' : 'step';
     const shown = own.filter(({ kind }) => kind !== hiddenKind);
     return [...Map.groupBy(shown, ({ operation }) => operation)].map(([operation, same]) => ({
-      ...nameOperation(load, operation, same[0]?.formerName, loads),
+      name: nameOperation(load, operation, loads),
       load,
       operation,
       isStep: same.some(({ kind }) => kind === 'step'),
@@ -87,29 +84,17 @@ function prefixOf(load: string, loads: Loads): string {
   return Object.keys(loads).length === 1 ? '' : `${load}: `;
 }
 
-function nameOperation(
-  load: string,
-  operation: string,
-  formerName: string | undefined,
-  loads: Loads,
-): Pick<OperationId, 'name' | 'former'> {
+function nameOperation(load: string, operation: string, loads: Loads): string {
   const fixed = listFixedRoutes(loads);
   const own = fixed.find((route) => route.load === load);
-  if (own === undefined) {
-    const prefix = prefixOf(load, loads);
-    const name = prefix + showOperation(operation);
-    return formerName === undefined ? { name } : { name, former: { name: prefix + formerName, operation: formerName } };
-  }
-  const toHeading = (nameOf: (route: Route) => string): string =>
-    fixed.some((other) => other !== own && nameOf(other) === nameOf(own)) ? `${load}: ${nameOf(own)}` : nameOf(own);
-  const name = toHeading((route) => route.name);
-  const former = toHeading((route) => route.formerName ?? route.name);
-  return former === name ? { name } : { name, former: { name: former, operation } };
+  if (own === undefined) return prefixOf(load, loads) + showOperation(operation);
+  const isShared = fixed.some((other) => other !== own && other.name === own.name);
+  return isShared ? `${load}: ${own.name}` : own.name;
 }
 
 /** Returns the names by which a selector may mean an operation. */
-export function listOperationNames({ name, load, operation, former }: OperationId): string[] {
-  return [name, load, operation, ...(former === undefined ? [] : [former.name, former.operation])];
+export function listOperationNames({ name, load, operation }: OperationId): string[] {
+  return [name, load, operation];
 }
 
 export function failuresAmong(calls: readonly Call[]): Call[] {

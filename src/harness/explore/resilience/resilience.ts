@@ -116,10 +116,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
       ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
       ...listWorkers(runnable(), survey).map(describeWorker),
     ];
-    const formerNames = survey.operations.flatMap(({ name, former }) => (former ? { name, formerName: former.name } : []));
     const columns = {
       operations: columnsOf(rows, survey),
-      ...(formerNames.length > 0 && { formerNames }),
       operationCount: survey.operations.length,
     };
     const soFar = {

@@ -57,8 +57,7 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   // One change often raises a cost in every account, so an entry for costs may have wildcards.
   const isNamed = (entry: string): boolean =>
-    isNamedBy(entry, subject) ||
-    (subject.cost !== undefined && entry.includes(': ') && parsePattern(entry).mayExcuse(subject.id));
+    isNamedBy(entry, subject) || (subject.cost !== undefined && entry.includes(': ') && parsePattern(entry).matches(subject.id));
   const acceptance =
     acceptances.find(({ benchmark, ratio }) => isNamed(benchmark) && slowdown <= slowdownOf(ratio, better) + margin) ??
     acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);

@@ -3,7 +3,7 @@
 import { type CountedQuantity, countLimit } from '../../compare/figures/count-rule.ts';
 import type { PlannedQuestion } from '../../result/parts/questions.ts';
 import { nameCount, showFigure } from '../../result/shown-names.ts';
-import { leastChangeFor, type Threshold, tighteningFor } from './thresholds.ts';
+import { leastChangeFor, type Threshold } from './thresholds.ts';
 
 /** The total that includes each count of a single statement or call. */
 export const TOTALS: Partial<Record<CountedQuantity, CountedQuantity>> = {
@@ -28,7 +28,6 @@ export function findLimit(
   const endings = [figure, showFigure(figure), nameCount(quantity, '*')];
   const ofQuantity = thresholds.filter(({ benchmark }) => endings.some((ending) => benchmark.endsWith(ending)));
   const own = leastChangeFor(asked, ofQuantity);
-  const tightening = tighteningFor(asked, ofQuantity);
   const [wider = 0] = [asked, { ...owner, figure: total ?? figure }, scenario].flatMap(
     (each) => leastChangeFor(each, thresholds) ?? [],
   );
@@ -37,7 +36,6 @@ export function findLimit(
     const raise = (change: number): number =>
       Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(change)).toFixed(3));
     if (own !== undefined) return Math.floor(raise(own));
-    const usual = Math.max(raise(wider), defaultLimit(base));
-    return Math.floor(tightening === undefined ? usual : Math.min(usual, raise(tightening)));
+    return Math.floor(Math.max(raise(wider), defaultLimit(base)));
   };
 }

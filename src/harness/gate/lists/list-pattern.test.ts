@@ -1,23 +1,18 @@
-import { matchesGlob } from 'node:path';
 import { expect, test } from 'vitest';
-import { Random } from '../../../runtime/random.ts';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { sampleServiceGate } from '../../report/text/testing/sample-gate.ts';
 import type { GateSubject } from '../../result/documents/gate.ts';
-import { spellId } from '../../result/routes/gate-names.ts';
 import { concludeGate } from '../gate-verdict.ts';
 import { ScenarioMetrics } from '../subjects/scenarios/scenario-metrics.ts';
 import { accept } from './accepted.ts';
 import { findLimit } from './count-limits.ts';
-import { parsePattern } from './list-pattern.ts';
 import { askRoute } from './listed-ids.ts';
 
-const ask = (name: string, formerName?: string) => askRoute('shop', { load: 'users', name, formerName });
+const ask = (name: string) => askRoute('shop', { load: 'users', name });
 const ROUTES = {
   dotted: ask('GET /.well-known/webfinger'),
-  split: ask('POST /graphql Cart', 'POST /graphql'),
-  named: ask('POST /graphql Cart'),
-  page: ask('GET /index.php info', 'GET /index.php?action=***'),
+  split: ask('POST /graphql Cart'),
+  page: ask('GET /index.php info'),
 };
 
 function limitOf(route: keyof typeof ROUTES, entries: Record<string, string>): number {
@@ -32,17 +27,13 @@ test.each<[keyof typeof ROUTES, Record<string, string>, number]>([
   ['dotted', { '** queries': '0%' }, 1],
   ['dotted', { 'GET /*/{webfinger,nodeinfo} queries': '0%' }, 1],
   ['dotted', { 'GET /* queries': '0%' }, USUAL],
-  ['dotted', { '**/* queries': '900%' }, USUAL],
-  ['dotted', { '**/* queries': '0%', 'GET /.well-known/* queries': '900%' }, 10],
-  ['split', { 'POST /graphql queries': '0%' }, 1],
-  ['split', { 'POST /graphql queries': '900%' }, 10],
+  ['dotted', { '**/* queries': '900%' }, 10],
+  ['split', { 'POST /graphql queries': '900%' }, USUAL],
   ['split', { 'POST /graphql Cart *': '900%' }, 10],
-  ['named', { 'POST /graphql queries': '900%' }, USUAL],
-  ['page', { 'GET /index.php?action=*** queries': '900%' }, 10],
-  ['page', { 'GET /index.php *': '900%' }, USUAL],
+  ['page', { 'GET /index.php *': '900%' }, 10],
 ])('one query of the %s route may become, with %j, %d', (route, entries, limit) => expect(limitOf(route, entries)).toBe(limit));
 
-test('an entry for all routes tightens the time of a dotted route, and does not loosen it', () => {
+test('an entry for all routes applies to the time of a dotted route', () => {
   const leastChange = (...changes: string[]) => {
     const metrics = new ScenarioMetrics(
       'shop',
@@ -52,16 +43,14 @@ test('an entry for all routes tightens the time of a dotted route, and does not 
     metrics.expect([{ load: 'users', operation: 'GET /.env', name: 'GET /.env' }]);
     return metrics.metrics[0]?.leastChange;
   };
-  expect([leastChange('1%'), leastChange('900%')]).toEqual([Math.log(1.01), leastChange()]);
+  expect([leastChange('1%'), leastChange('900%')]).toEqual([Math.log(1.01), Math.log(10)]);
 });
 
 test.each<[keyof typeof ROUTES, string, boolean]>([
-  ['split', 'shop users: POST /graphql', true],
+  ['split', 'shop users: POST /graphql Cart', true],
+  ['split', 'POST /graphql', false],
   ['split', 'POST /graphql Cart', true],
-  ['named', 'POST /graphql', false],
-  ['page', 'GET /index.php?action=***', true],
   ['page', 'GET /index.php', false],
-  ['dotted', '**/*', false],
 ])("accepted.json excuses a rise and a gap of the %s route as '%s': %s", (route, name, excuses) => {
   const question = { ...ROUTES[route], figure: 'statements' };
   const subject = { ...(sampleServiceGate().subjects[1] as GateSubject), id: `${question.name} statements`, question };
@@ -76,30 +65,15 @@ test.each<[keyof typeof ROUTES, string, boolean]>([
   expect([verdict, exit.code]).toEqual(excuses ? ['accepted', 0] : ['slower', 96]);
 });
 
-test('any entry excuses exactly what it did as a glob of file names', () => {
-  const random = new Random(1);
-  const drawPath = (parts: readonly string[]) => Array.from({ length: random.integer(1, 4) }, () => random.pick(parts)).join('/');
-  const words = ['a', 'a', '.a', '{id}', 'a?b=***', ''];
-  let matches = 0;
-  for (let at = 0; at < 1_000; at++) {
-    const figure = random.pick([[], ['rows']]);
-    const asked = { ...ask(`GET /${drawPath(words)}`), figure: figure[0] };
-    const entry = [random.pick(['GET /', '**/', '* /']) + drawPath([...words, '*', '**', '***', '?', '{a,b}']), ...figure].join(
-      ' ',
-    );
-    const id = [asked.name, ...figure].join(' ');
-    const did = (entry.includes(' ') ? spellId(id) : [id]).some((name) => name === entry || matchesGlob(name, entry));
-    expect(parsePattern(entry).mayExcuse(asked), `${entry} for ${id}`).toBe(did);
-    matches += Number(did);
-  }
-  expect(matches).toBeGreaterThan(50);
-});
-
 test('a gate that passes names the entries that match nothing', () => {
-  const wrong = ['POST /grapql queries', 'POST /graphql querys'];
-  const thresholds = [...wrong, 'POST /graphql queries', '**/* round trips to db', 'shop'].map((benchmark) => ({ benchmark }));
+  const wrong = ['POST /graphql queries', 'POST /graphql Cart querys'];
+  const thresholds = [...wrong, 'POST /graphql Cart queries', '**/* round trips to db', 'shop'].map((benchmark) => ({
+    benchmark,
+  }));
   const plan = { thresholds, answers: [{ ...ROUTES.split, figure: 'counts', answer: 'held' } as const] };
   const gate = concludeGate({ ...sampleServiceGate(), subjects: [] }, plan);
   expect([gate.exit.code, gate.unmatched?.map(({ benchmark }) => benchmark)]).toEqual([0, wrong]);
-  expect(renderGate(gate, { colour: false, width: 200, path: 'gate.json' })).toContain("matches 'POST /grapql queries'");
+  expect(renderGate(gate, { colour: false, width: 200, path: 'gate.json' })).toContain(
+    "matches 'POST /graphql queries' (did you mean 'POST /graphql Cart queries'?)",
+  );
 });

@@ -23,19 +23,11 @@ export function readThresholds(path: string): Promise<Threshold[]> {
 }
 
 export function matchesThreshold(listed: Listed, { benchmark }: Pick<Threshold, 'benchmark'>): boolean {
-  return parsePattern(benchmark).mayExcuse(listed);
+  return parsePattern(benchmark).matches(listed);
 }
 
 /** Returns the smallest change that the gate reports, as ln of a ratio. Undefined if no threshold matches; the first match wins. */
 export function leastChangeFor(listed: Listed, thresholds: readonly Threshold[]): number | undefined {
-  return readChange(thresholds.find((each) => matchesThreshold(listed, each)));
-}
-
-/** Like `leastChangeFor`, for a figure that got no value there. The result applies only if it is stricter than the usual rule. */
-export function tighteningFor(listed: Listed, thresholds: readonly Threshold[]): number | undefined {
-  return readChange(thresholds.find(({ benchmark }) => parsePattern(benchmark).matches(listed)));
-}
-
-function readChange(threshold: Threshold | undefined): number | undefined {
+  const threshold = thresholds.find((each) => matchesThreshold(listed, each));
   return threshold && Math.log(1 + Number.parseFloat(threshold.change) / 100);
 }

@@ -7,7 +7,14 @@ const questions = [
   { topic: 'worker', name: 'shop jobs of worker', figure: 'counts' },
   { topic: 'link', name: 'shop links' },
 ];
-const gate = { status: 'complete', questions, subjects: [{ id: 'log/append' }], scenarios: [{ name: 'shop' }] };
+const gate = {
+  status: 'complete',
+  counts: [],
+  unused: [],
+  questions,
+  subjects: [{ id: 'log/append' }],
+  scenarios: [{ name: 'shop' }],
+};
 
 test.for([
   ...[
@@ -24,7 +31,7 @@ test.for([
   ].map((entry) => [entry, true]),
   ...['blog', 'GET /b p95', 'shop links p95', '**/a?p95'].map((entry) => [entry, false]),
 ])('the entry %s names something: %s', ([benchmark, matches]) => {
-  expect(findUnmatched(gate, { thresholds: [{ benchmark }], gaps: [{ benchmark }], measured: ['raft/vote'] })).toEqual(
+  expect(findUnmatched(gate, { thresholds: [{ benchmark }], gaps: [{ benchmark }], measured: ['raft/vote'] })).toMatchObject(
     matches ? [] : ['thresholds.json', 'accepted.json'].map((file) => ({ file, benchmark })),
   );
 });
@@ -34,5 +41,23 @@ test.for([
   [{ status: 'interrupted' }, 0],
   [{}, 1],
 ])('only a whole gate reports an entry: %j', ([more, count]) => {
-  expect(findUnmatched({ status: 'complete', subjects: [], ...more }, { gaps: [{ benchmark: '*' }] })).toHaveLength(count);
+  expect(
+    findUnmatched({ status: 'complete', counts: [], unused: [], subjects: [], ...more }, { gaps: [{ benchmark: '*' }] }),
+  ).toHaveLength(count);
+});
+
+test.for([
+  ['Log/Append', 'log/append'],
+  ['GET /A queries', 'GET /a queries'],
+  ['GET queries', 'GET /a queries'],
+  ['a/quite-different-name', undefined],
+])('the nearest name to %s is %s', ([benchmark, nearest]) => {
+  expect(findUnmatched(gate, { thresholds: [{ benchmark }] })).toEqual([{ file: 'thresholds.json', benchmark, nearest }]);
+});
+
+test('an unused acceptance gets a suggestion only if it names nothing', () => {
+  const unused = ['log/apend', 'log/append mean', 'GET /a queries', 'a/quite-different-name'].map((benchmark) => ({ benchmark }));
+  expect(findUnmatched({ ...gate, unused }, {})).toEqual([
+    { file: 'accepted.json', benchmark: 'log/apend', nearest: 'log/append' },
+  ]);
 });

@@ -1,9 +1,10 @@
-// Finds the entries of thresholds.json and the accepted gaps that name nothing in a gate, as after a typing error or a renaming.
+// Finds the entries of thresholds.json and accepted.json that name nothing in a gate, as after a typing error or a renaming.
 
+import { findNearestName } from '../../../runtime/did-you-mean.ts';
 import { GATED_QUANTITIES } from '../../result/documents/causes.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { nameCount } from '../../result/shown-names.ts';
-import { type Listed, parsePattern } from './list-pattern.ts';
+import { type Listed, listNames, parsePattern } from './list-pattern.ts';
 
 type Entries = readonly { readonly benchmark: string }[];
 
@@ -14,27 +15,37 @@ export interface ListsInUse {
   readonly measured?: readonly Listed[];
 }
 
+type Unmatched = NonNullable<Gate['unmatched']>[number];
+
 export function findUnmatched(
-  { questions = [], subjects, scenarios = [], shard, status }: Omit<Gate, 'exit'>,
+  { questions = [], subjects, counts, unused, scenarios = [], shard, status }: Omit<Gate, 'exit'>,
   { thresholds = [], gaps = [], measured = [] }: ListsInUse,
-): NonNullable<Gate['unmatched']> {
+): Unmatched[] {
   // Another shard, or the rest of the run, may have used the entry.
   if (shard !== undefined || status !== 'complete') return [];
   const things = [...new Map(questions.map(({ figure: _figure, ...thing }) => [thing.name, thing])).values()];
-  const ids = subjects.map(({ id }) => id);
+  const ids = [...subjects.map(({ id }) => id), ...counts.map(({ benchmark, count }) => `${benchmark} ${count}`)];
   const known = [...things, ...questions, ...ids, ...scenarios.map(({ name }) => name), ...measured];
   const counted = things.filter(({ topic }) => topic === 'route' || topic === 'worker');
-  const matchesNothing = ({ benchmark }: Entries[number]): boolean => {
-    const pattern = parsePattern(benchmark);
-    const figures = pattern.isForFigures ? listPossibleFigures(benchmark) : [];
-    return (
-      !known.some((each) => pattern.matches(each)) &&
-      !counted.some((thing) => figures.some((figure) => pattern.matches({ ...thing, figure })))
-    );
-  };
+
+  const selectUnmatched = (file: string, entries: Entries): Unmatched[] =>
+    entries.flatMap(({ benchmark }) => {
+      const pattern = parsePattern(benchmark);
+      const figures = pattern.isForFigures ? listPossibleFigures(benchmark) : [];
+      const candidates = [...known, ...counted.flatMap((thing) => figures.map((figure) => ({ ...thing, figure })))];
+      if (candidates.some((each) => pattern.matches(each))) return [];
+      const names = candidates.flatMap((each) => listNames(each, pattern.isForFigures));
+      const nearest = findNearestName(benchmark, names);
+      return { file, benchmark, ...(nearest !== undefined && { nearest }) };
+    });
+
+  // A benchmark's further figures, such as its mean, have rows only if they have changed.
+  const withoutRow = unused.filter(({ benchmark }) => !ids.some((id) => benchmark.startsWith(`${id} `)));
   return [
-    ...thresholds.filter(matchesNothing).map(({ benchmark }) => ({ file: 'thresholds.json', benchmark })),
-    ...gaps.filter(matchesNothing).map(({ benchmark }) => ({ file: 'accepted.json', benchmark })),
+    ...selectUnmatched('thresholds.json', thresholds),
+    ...selectUnmatched('accepted.json', gaps),
+    // The report names every unused acceptance anyway, so only a suggestion is news.
+    ...selectUnmatched('accepted.json', withoutRow).filter(({ nearest }) => nearest !== undefined),
   ];
 }
 

@@ -40,12 +40,11 @@ export function requestSource(
   const operation = findOperationName(
     attempt((): unknown => JSON.parse(request.postData?.text ?? '')) ?? Object.fromEntries(url.searchParams),
   );
-  const { name, formerName } = names.take(visit, path.name, operation, values);
+  const name = names.take(visit, path.name, operation, values);
   values.step = name;
   const byDefault = identifyRoute(request.method, url, request.postData?.text);
-  const isDefault = form === undefined && name === byDefault.name && formerName === (byDefault.formerName ?? name);
+  const isDefault = form === undefined && name === byDefault.name;
   const named: Field[] = isDefault ? [] : [['name', quote(name)]];
-  if (!isDefault && formerName !== name) named.push(['formerName', quote(formerName)]);
   if (form !== undefined) {
     const options = [...named, ...headersOption(request, false, values)];
     return submitSource(form, values, options, expectationsOf(visit, values), (field) => partSource(field, values));

@@ -3,7 +3,7 @@ import { observeCalls } from './call-threshold.ts';
 import { makeCalls, requestAt, TO_DB } from './testing/builders.ts';
 
 const single = [
-  requestAt(0, 1, { calls: makeCalls(1), route: { formerName: 'old' } }),
+  requestAt(0, 1, { calls: makeCalls(1) }),
   requestAt(0, 1, { calls: makeCalls(2) }),
   requestAt(0, 1, { load: 'admin', name: 'GET /b', calls: makeCalls(6, { forwardedTo: ['replica'] }) }),
 ];
@@ -17,7 +17,6 @@ test.for([
   ['max', {}, { observed: 6, note: 'in GET /b' }],
   ['max', { load: 'web' }, { observed: 2 }],
   ['min', { operation: 'GET /b' }, { observed: 6 }],
-  ['max', { operation: 'old' }, { observed: 1 }],
   ['avg', { member: 'replica' }, { observed: 2 }],
 ])('the %s of the calls with the tags %j', ([kind, tags, expected]) =>
   expect(observeCalls(counted, tags, { kind })).toEqual(expected),

@@ -34,8 +34,8 @@ export function observeCalls(
   expression?: ThresholdExpression,
 ): Observation {
   if (counted === undefined) return { note: NO_LINKS };
-  const isChosen = ({ load, operation, route }: SentRequest): boolean =>
-    (tags.load ?? load) === load && [operation, route?.formerName].includes(tags.operation ?? operation);
+  const isChosen = ({ load, operation }: SentRequest): boolean =>
+    (tags.load ?? load) === load && (tags.operation ?? operation) === operation;
   const isCalled = ({ to, forwardedTo = [] }: Pick<Call, 'to' | 'forwardedTo'>): boolean =>
     [to, ...forwardedTo].includes(tags.member ?? to);
   const dependencies = counted.dependencies.filter(isCalled);

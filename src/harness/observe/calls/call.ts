@@ -25,8 +25,6 @@ export interface SentRequest extends Interval {
   readonly operation: string;
   /** The same, but with the URL where that name is only a method. */
   readonly name: string;
-  /** The name in earlier releases, if it differs. */
-  readonly formerName?: string | undefined;
   /** The route of an HTTP request in a flow or a script, unless the user has named the request. */
   readonly route?: Route | undefined;
   /** The round of the survey that sent it. The warm-up is round 0. */

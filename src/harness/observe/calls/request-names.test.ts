@@ -40,7 +40,7 @@ test.for([true, false])('a table learns from all requests in their order, with t
 });
 
 test('a reading gets the names that its table has learned', () => {
-  const route = { name: 'new', formerName: 'former' };
+  const route = { name: 'new' };
   const routeTable = { resolve: () => route };
   const readingOf = (request) => {
     const sent = [request, requestAt(0), requestAt(0, 9, { route })];

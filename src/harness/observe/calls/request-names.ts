@@ -68,6 +68,6 @@ export function renameRequests<Request extends SentRequest>(
   return requests.map((request) => {
     const route = request.route && table?.resolve(request.load, request.route);
     if (route === undefined || route.name === request.route?.name) return request;
-    return { ...request, route, name: route.name, operation: route.name, formerName: route.formerName };
+    return { ...request, route, name: route.name, operation: route.name };
   });
 }

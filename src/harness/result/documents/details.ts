@@ -8,7 +8,6 @@ export const DETAILS_FILE = 'details.json';
 const call = z.strictObject({
   load: z.string(),
   operation: z.string(),
-  formerName: z.string().optional().describe('The name of its route up to version 0.20, if it differs'),
   kind: z
     .enum(['request', 'operation', 'step'])
     .describe('request: an operation that is one request. operation: any other, such as a flow. step: a request inside one'),

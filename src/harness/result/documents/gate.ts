@@ -1,6 +1,7 @@
 // Schema of gate.json, from which text and markdown are made.
 
 import { z } from 'zod';
+import { withoutFormerNames } from '../storage/migrations/former-names.ts';
 import { cause, COUNTED_QUANTITIES, GATED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
@@ -108,7 +109,6 @@ export type RouteCount = z.infer<typeof routeCount>;
 const subject = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario', 'command']),
   id: z.string().describe('suite/name, or scenario and metric'),
-  formerId: z.string().optional().describe('The id of the benchmark in version 0.1, if that was another one'),
   measure: z
     .enum(MEASURES)
     .describe(
@@ -326,9 +326,17 @@ export const gateSchema = z.strictObject({
   minChange: z.number().positive().optional().describe('The share of --min-change. Smaller changes have the verdict `same`'),
   lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
   unmatched: z
-    .array(z.strictObject({ file: z.string(), benchmark: z.string() }))
+    .array(
+      z.strictObject({
+        file: z.string(),
+        benchmark: z.string(),
+        nearest: z.string().optional().describe('The most similar name in this gate'),
+      }),
+    )
     .optional()
-    .describe('Entries of thresholds.json, and `unanswered` entries of accepted.json, that name nothing in this gate'),
+    .describe(
+      'Entries of thresholds.json and accepted.json that name nothing in this gate. One with a `ratio` is listed only if it has a `nearest`',
+    ),
   unused: z
     .array(acceptanceSchema)
     .describe('Entries of results/accepted.json that accepted nothing. One whose subject is undecided may still be needed'),
@@ -359,7 +367,10 @@ const gateVersion1 = gateSchema
   }));
 
 /** Reads the gate.json of any release, in today's shape. */
-export const storedGateSchema: z.ZodType<Gate> = z.discriminatedUnion('schemaVersion', [gateSchema, gateVersion1]);
+export const storedGateSchema: z.ZodType<Gate> = z.preprocess(
+  withoutFormerNames,
+  z.discriminatedUnion('schemaVersion', [gateSchema, gateVersion1]),
+);
 
 /** Returns the two values of a row, and their ratio. Without a value for BASE, the ratio of the rounds only ranks the row. */
 export function shownValues(subject: GateSubject): Record<'base' | 'head' | 'ratio', number | undefined> {

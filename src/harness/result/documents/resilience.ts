@@ -69,10 +69,6 @@ export const resilienceSchema = z.strictObject({
   survey: z.string().optional().describe('Folder of the healthy run that found the dependencies'),
   problem: z.string().optional().describe('Why there are no rows'),
   operations: z.array(z.string()).describe('The columns'),
-  formerNames: z
-    .array(z.strictObject({ name: z.string(), formerName: z.string() }))
-    .optional()
-    .describe('The columns that had another name up to version 0.20'),
   operationCount: z.int().optional().describe('Number of operations under test. Checks, flows and a login may add columns'),
   leftOut: z
     .array(z.strictObject({ operation: z.string(), reason: z.string() }))

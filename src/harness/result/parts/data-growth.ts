@@ -31,7 +31,6 @@ export const hottestFunction = ownFunction.extend({ service: z.string() });
 const routeGrowth = z.strictObject({
   load: z.string(),
   name: z.string().describe('The name of the request'),
-  formerName: z.string().optional().describe('The name up to version 0.20, if it differs'),
   series: z.array(growthSeries),
   tables: z.array(z.string()).describe('The tables that the route uses, and that are known to have grown'),
   causes: z

@@ -71,9 +71,7 @@ export const thresholdResult = z.strictObject({
   covers: z
     .array(z.strictObject({ load: z.string(), name: z.string() }))
     .optional()
-    .describe(
-      "Only for a threshold on failures with tags of the user's or a route's former name: the subjects for which it replaces the defaults",
-    ),
+    .describe("Only for a threshold on failures with tags of the user's: the subjects for which it replaces the defaults"),
   periods: z
     .array(ms)
     .optional()

@@ -14,7 +14,6 @@ export type ThreadUse = z.infer<typeof threadUse>;
 
 export const microbenchmark = z.strictObject({
   id: z.string().describe('suite/name'),
-  formerId: z.string().optional().describe('The id of the benchmark in version 0.1, if that was another one'),
   status: z
     .enum(['ok', 'failed', 'idle'])
     .describe('idle: a call takes as long as one that does nothing, so there is no number; `error` says how it was seen'),

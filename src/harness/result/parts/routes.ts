@@ -7,10 +7,6 @@ const route = z.strictObject({
   method: z.string(),
   path: z.string().describe("In a flow or a script, ':id' and ':slug' stand for values"),
   operation: z.string().optional().describe('A GraphQL or JSON-RPC operation, or the words of the query that choose a page'),
-  formerName: z
-    .string()
-    .optional()
-    .describe('The name up to version 0.20, if it differs. Thresholds and lists may use it. Several routes may share it'),
 });
 export type Route = z.infer<typeof route>;
 
@@ -27,7 +23,7 @@ export const slugRoute = z.strictObject({
 });
 export type SlugRoute = z.infer<typeof slugRoute>;
 
-export const gatedRoute = loadRoute.pick({ load: true, name: true, formerName: true }).extend({ scenario: z.string() });
+export const gatedRoute = loadRoute.pick({ load: true, name: true }).extend({ scenario: z.string() });
 export type GatedRoute = z.infer<typeof gatedRoute>;
 
 export function printRoute({ method, path, operation }: Omit<Route, 'name'>): string {

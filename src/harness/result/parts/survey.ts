@@ -58,7 +58,6 @@ export type RouteFigures = z.infer<typeof routeFigures>;
 const surveyedRoute = z.strictObject({
   load: z.string(),
   name: z.string().describe('The name of the request'),
-  formerName: z.string().optional().describe('The name up to version 0.20, if it differs'),
   sent: count.describe('Requests after the warm-up'),
   failed: count,
   failure: z.string().optional().describe('The status or the error code of the last request that failed'),

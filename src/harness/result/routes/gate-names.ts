@@ -34,13 +34,11 @@ export function idWithPath({ id, question }: Identified): string {
   return question?.topic === 'route' ? nameQuestion(question) : id;
 }
 
-/** Whether an entry of accepted.json names this row, by its id or by a shorter or former name. */
+/** Whether an entry of accepted.json names this row, by its id or by a shorter name. */
 export function isNamedBy(written: string, { id, question }: Identified): boolean {
   const route = question?.topic === 'route' ? findAskedRoute(question) : undefined;
-  const names = route === undefined ? [] : [route, { ...route, name: route.formerName ?? route.name }];
-  return spellEntry(written).some(
-    (entry) => spellId(id).includes(entry) || names.some((each) => spellRoute(each, question?.figure).includes(entry)),
-  );
+  const names = [...spellId(id), ...(route === undefined ? [] : spellRoute(route, question?.figure))];
+  return spellEntry(written).some((entry) => names.includes(entry));
 }
 
 /** Returns an entry of a list as it is written, and with the tokens of its URL hidden, as the name of a fixed request has them. */
@@ -52,7 +50,7 @@ export function spellEntry(entry: string): string[] {
 export function spellRoute({ scenario, load, name }: GatedRoute, figure?: string): string[] {
   const written = figure === undefined ? name : `${name} ${figure}`;
   const shown = showFigure(written).replace(/^(iteration )?function /, 'iterations ');
-  const names = [...new Set([written, shown])].flatMap((each) => [`${load}: ${each}`, `${load} ${each}`, each]);
+  const names = [...new Set([written, shown])].flatMap((each) => [`${load}: ${each}`, each]);
   return names.flatMap((each) => [`${scenario} ${each}`, each]).filter((each) => each.includes(' '));
 }
 

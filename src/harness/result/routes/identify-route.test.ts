@@ -9,14 +9,14 @@ const toLoads = (...urls: string[]) =>
 const rpc = (method: string) => ({ jsonrpc: '2.0', method });
 
 test.each([
-  ['/index.php?title=Tea&action=history', '/index.php history', '/index.php'],
-  ['/index.php?title=Special:RecentChanges', '/index.php Special:RecentChanges', '/index.php'],
-  ['/?view=article&option=com_content&id=7', '/ com_content article', '/'],
-  ['/items/7?action=edit', '/items/:id edit', '/items/:id'],
-  ['/graphql?query={cart{id}}', '/graphql cart', '/graphql'],
-  ['/export_monthly_sales_by_region_and_day', '/export_monthly_sales_by_region_and_day', '/:id'],
-])('%s is the route %s, which was %s', (url, name, formerName) => {
-  expect(identify('GET', url)).toMatchObject({ name: `GET ${name}`, formerName: `GET ${formerName}` });
+  ['/index.php?title=Tea&action=history', '/index.php history'],
+  ['/index.php?title=Special:RecentChanges', '/index.php Special:RecentChanges'],
+  ['/?view=article&option=com_content&id=7', '/ com_content article'],
+  ['/items/7?action=edit', '/items/:id edit'],
+  ['/graphql?query={cart{id}}', '/graphql cart'],
+  ['/export_monthly_sales_by_region_and_day', '/export_monthly_sales_by_region_and_day'],
+])('%s is the route %s', (url, name) => {
+  expect(identify('GET', url)).toMatchObject({ name: `GET ${name}` });
 });
 
 test.each([
@@ -50,12 +50,12 @@ test.each<[unknown, string | undefined]>([
     expect(identify('POST', '/api', body).operation).toBe(operation);
 });
 
-test('a fixed URL has the name that a flow would give it, and keeps its released name', () => {
+test('a fixed URL has the name that a flow would give it', () => {
   const loads = toLoads('http://wiki/index.php?title=Confidential&action=recentchanges', 'http://wiki/items/7?page=2');
   rememberSecretsOf({ loads });
-  expect(listFixedRoutes(loads).map(({ name, formerName }) => [hideSecrets(name), formerName])).toEqual([
-    ['GET /index.php recentchanges', 'GET http://wiki/index.php?title=***&action=***'],
-    ['GET /items/7?page=2', 'GET http://wiki/items/7?page=2'],
+  expect(listFixedRoutes(loads).map(({ name }) => hideSecrets(name))).toEqual([
+    'GET /index.php recentchanges',
+    'GET /items/7?page=2',
   ]);
   expect(hideSecrets('Confidential')).toBe('***');
 });

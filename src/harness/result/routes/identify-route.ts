@@ -15,29 +15,18 @@ export function identifyRoute(method: string, url: RequestUrl, body?: unknown): 
 export function makeRoute(method: string, pathname: string, operation: string | undefined): Route {
   const path = withoutIds(pathname);
   const name = printRoute({ method, path, operation });
-  const formerPath = toFormerPath(path);
-  if (operation === undefined && formerPath === path) return { name, method, path };
-  return { name, method, path, ...(operation !== undefined && { operation }), formerName: `${method} ${formerPath}` };
+  return operation === undefined ? { name, method, path } : { name, method, path, operation };
 }
 
-/** Names the opening of a WebSocket, such as 'WS /rooms/:id'. */
+/** Names the opening of a WebSocket, such as 'WS /rooms/:id'. Every long segment counts as an id. */
 export function nameWebSocket({ pathname }: RequestUrl): string {
-  return `WS ${toFormerPath(withoutIds(pathname))}`;
+  const segments = withoutIds(pathname).split('/');
+  return `WS ${segments.map((segment) => (segment.length >= LONG_SEGMENT ? ':id' : segment)).join('/')}`;
 }
 
 /** Replaces the ids in a path, as in '/items/:id'. */
 export function withoutIds(path: string): string {
   return maskPathValues(path, 'certain', ':id');
-}
-
-/** Up to version 0.20, every long segment was an id. */
-export function toFormerPath(path: string): string {
-  if (path.length < LONG_SEGMENT) return path;
-  return path.replaceAll(/[^/]+/g, (segment) => (segment.length >= LONG_SEGMENT ? ':id' : segment));
-}
-
-export function withNames({ formerName: _formerName, ...parts }: Omit<Route, 'name'>, name: string, formerName = name): Route {
-  return { ...parts, name, ...(formerName !== name && { formerName }) };
 }
 
 type Loads = Readonly<Record<string, { readonly workload?: Readonly<Record<string, unknown>> } | null>>;
@@ -60,7 +49,7 @@ export function listFixedRoutes(loads: unknown): LoadRoute[] {
     const operation = findOperation({ pathname: path, search }, body);
     const parts = { method, path, ...(operation !== undefined && { operation }) };
     const shown = showWords(shownUrl(`${hasOneOrigin ? '' : origin}${path}${operation === undefined ? search : ''}`), url);
-    return { load, ...withNames(parts, printRoute({ ...parts, path: shown }), `${method} ${shownUrl(url)}`), isFixed: true };
+    return { load, ...parts, name: printRoute({ ...parts, path: shown }), isFixed: true };
   });
 }
 

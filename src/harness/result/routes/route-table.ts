@@ -1,7 +1,6 @@
 // Holds the routes that a scenario's flows and scripts have sent, and what was learned by comparing them.
 
 import { type LoadRoute, printRoute, type Route, type SlugRoute } from '../parts/routes.ts';
-import { withNames } from './identify-route.ts';
 import { findSlugPlaces, listSlugPatterns, type RoundRequest } from './slugs.ts';
 
 /** Further operations of one path are counted under the path alone, so that they cannot use up the names of a load. */
@@ -21,8 +20,6 @@ export interface LearnedRoutes {
  */
 export class RouteTable {
   readonly learned: LearnedRoutes;
-  /** The former name for each name that has one. */
-  readonly formerNames = new Map<string, string>();
   /** The final route for each name that a generator has reported. */
   readonly #routes = new Map<string, LoadRoute>();
   readonly #operations = new Map<string, Set<string>>();
@@ -46,7 +43,6 @@ export class RouteTable {
     route = { ...(this.#isMentioned(seen) ? seen : this.#limitOperations(load, this.#replaceSlugs(load, seen))), load };
     if (this.#routes.size >= MAX_ROUTES) return route;
     this.#routes.set(key, route);
-    if (route.formerName !== undefined) this.formerNames.set(route.name, route.formerName);
     return route;
   }
 
@@ -90,19 +86,17 @@ export class RouteTable {
   }
 
   #replaceSlugs(load: string, route: Route): Route {
-    const { slugs, mentions } = this.learned;
-    const { formerName } = route;
-    if (formerName !== undefined && mentions.some((text) => text.includes(formerName))) return route;
+    const { slugs } = this.learned;
     return listSlugPatterns(route).find(({ name }) => slugs[keyOf(load, name)]?.except.includes(route.name) === false) ?? route;
   }
 
   #limitOperations(load: string, route: Route): Route {
     const { operation, ...parts } = route;
-    if (operation === undefined || route.formerName === undefined) return route;
+    if (operation === undefined) return route;
     const key = keyOf(load, printRoute(parts));
     const known = this.#operations.get(key) ?? new Set<string>();
     if (this.#routes.size < MAX_ROUTES && known.size < MAX_OPERATIONS_OF_PATH) this.#operations.set(key, known.add(operation));
-    return known.has(operation) ? route : withNames(parts, printRoute(parts), route.formerName);
+    return known.has(operation) ? route : { ...parts, name: printRoute(parts) };
   }
 }
 

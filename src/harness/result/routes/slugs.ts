@@ -35,8 +35,7 @@ export function listSlugPatterns(route: Route): Route[] {
   const choices = [...places.map((at) => [at]), ...(usual.length > 1 ? [usual] : [])];
   return choices.map((chosen) => {
     const path = segments.map((segment, at) => (chosen.includes(at) ? SLUG : segment)).join('/');
-    const { formerName: _, ...parts } = { ...route, path };
-    return { ...parts, name: printRoute(parts) };
+    return { ...route, path, name: printRoute({ ...route, path }) };
   });
 }
 

@@ -6,6 +6,7 @@ import { readSavedText } from '../../../runtime/saved-text.ts';
 import { parseJson, problems } from './checked-json.ts';
 import { ResultError } from './error.ts';
 import { layOut } from './layout.ts';
+import { withoutFormerNames } from './migrations/former-names.ts';
 import { type Environment, type Run, runSchema, SCHEMA_VERSION } from '../schema.ts';
 import { writeWhole } from './whole-file.ts';
 
@@ -92,7 +93,7 @@ export async function readRun(path: string, parser: typeof runSchema = runSchema
       `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: run it again, or read it with the version that wrote it`,
     );
   }
-  const checked = parser.safeParse(value);
+  const checked = parser.safeParse(withoutFormerNames(value));
   if (checked.success) return checked.data;
   throw new ResultError(
     'invalid',

@@ -131,7 +131,7 @@ class Measurement {
         (listener) => listener !== undefined,
       ),
       this.#times,
-      judgedBy(scenario.thresholds, options.routeTable),
+      judgedBy(scenario.thresholds),
       new TagFilters(scenario),
       scenario.script,
       options.routeTable,

@@ -21,7 +21,6 @@ test('a growing route has its series, its tables and the calls that have gained 
     rows: size - 10,
     bytes: 50,
     cpuMs: { api: size / 10 },
-    formerName: 'GET /old',
     calls: {
       'SELECT * FROM users': { time: 5_000 + size / 10 },
       [LIST]: { queries: 3, rows: size, time: size },
@@ -30,7 +29,6 @@ test('a growing route has its series, its tables and the calls that have gained 
   }));
   expect(summarise(course)).toStrictEqual({
     ...EMPTY,
-    formerName: 'GET /old',
     tables: ['orders'],
     series: [
       { quantity: 'queries', values: SIZES, shape: 'linear' },

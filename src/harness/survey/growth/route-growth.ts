@@ -49,7 +49,7 @@ function summariseRoute(
   course: readonly (RouteAtSize | undefined)[],
   grown: ReadonlySet<string>,
 ): RouteGrowth {
-  const { load, name, formerName } = (course.find(Boolean) as RouteAtSize).route;
+  const { load, name } = (course.find(Boolean) as RouteAtSize).route;
   const measured = selectMeasured(course);
   const [last, next] = [measured.at(-1), course[measured.length]?.route];
   const plain = listSeries(measured);
@@ -65,7 +65,6 @@ function summariseRoute(
   return {
     load,
     name,
-    ...(formerName !== undefined && { formerName }),
     series: open === undefined ? series : plain,
     tables,
     causes: findCauses(measured),

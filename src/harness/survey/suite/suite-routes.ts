@@ -8,8 +8,7 @@ import { identifyRoute } from '../../result/routes/identify-route.ts';
 export function identifySuiteRoute({ method, target, readBody }: SuiteRequest): Route {
   const [, path = '', search = ''] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)$/.exec(target) ?? [];
   const pathname = maskPathValues(path, 'invented', ':id');
-  const { formerName, ...route } = identifyRoute(method, { pathname, search }, readBody());
-  return route.operation === undefined ? route : { ...route, formerName };
+  return identifyRoute(method, { pathname, search }, readBody());
 }
 
 /** Whether a request carries the messages of an open Socket.IO session. Source: the Engine.IO protocol, "HTTP long-polling". */

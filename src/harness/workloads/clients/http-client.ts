@@ -45,7 +45,6 @@ const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'expectType',
   'graphql',
   'allowErrors',
-  'formerName',
   'timeout',
   'service',
   'maxAnswerBytes',

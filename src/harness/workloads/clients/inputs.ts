@@ -56,8 +56,6 @@ export interface RequestOptions {
    * error. Default false.
    */
   readonly allowErrors?: boolean;
-  /** An earlier name of the request, by which thresholds and the gate's lists may still select it. */
-  readonly formerName?: string;
   /**
    * Time limit of the request. Default: that of `clients.http`.
    * @remarks It restarts with each redirect.

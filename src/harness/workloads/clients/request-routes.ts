@@ -2,7 +2,7 @@
 
 import type { Route } from '../../result/parts/routes.ts';
 import { findOperation, findOperationName, type RequestUrl } from '../../result/routes/find-operation.ts';
-import { makeRoute, withNames } from '../../result/routes/identify-route.ts';
+import { makeRoute } from '../../result/routes/identify-route.ts';
 import { nameIn } from '../tags.ts';
 import type { RequestOptions } from './inputs.ts';
 
@@ -16,21 +16,13 @@ export class RequestRoutes {
     return this.#make(method, url.pathname, findOperation(url, body));
   }
 
-  /** Returns the route of a flow's request. Undefined if the user's own name is all that identifies it. */
+  /** Returns the route of a flow's request. Undefined if the user has named the request. */
   identifyInFlow(method: string, url: URL, options: RequestOptions): Route | undefined {
-    const { json, body, graphql, formerName } = options;
-    const name = nameIn(options);
-    if (name !== undefined && formerName === undefined) return undefined;
-    const route = (graphql === true && this.#identifyDeclared(method, url, json)) || this.identify(method, url, json ?? body);
-    return formerName === undefined ? route : withNames(route, name ?? route.name, formerName);
-  }
-
-  /** With the option `graphql`, any name counts as an operation, and the former name had it too. */
-  #identifyDeclared(method: string, url: URL, json: unknown): Route | undefined {
-    const operation = findOperationName(json ?? Object.fromEntries(url.searchParams));
-    if (operation === undefined) return undefined;
-    const route = this.#make(method, url.pathname, operation);
-    return withNames(route, route.name, `${route.formerName} ${operation}`);
+    if (nameIn(options) !== undefined) return undefined;
+    const { json, body, graphql } = options;
+    // With the option `graphql`, any name counts as an operation.
+    const declared = graphql === true ? findOperationName(json ?? Object.fromEntries(url.searchParams)) : undefined;
+    return this.#make(method, url.pathname, declared ?? findOperation(url, json ?? body));
   }
 
   #make(method: string, path: string, operation: string | undefined): Route {

@@ -13,7 +13,6 @@ const TINYBENCH = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/tin
 const MITATA = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/mitata.ts').href);
 const BENCHMARK_JS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/benchmark-js.ts').href);
 const VITEST = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/vitest.ts').href);
-const TABLE_ROWS = JSON.stringify(sourceUrl('harness/benchmarks/micro/runners/table-rows.ts').href);
 const WITHOUT_VITEST = sourceUrl('harness/benchmarks/micro/runners/without-vitest.ts').href;
 
 /** Code that replaces exports of the module `real`. */
@@ -31,11 +30,6 @@ const Benchmark = offeringBenchmarkJs(real.default);
 export const { Suite } = Benchmark;
 export { Benchmark as default, Benchmark as 'module.exports' };`,
 };
-
-/** Code appended to the vitest module that formats the titles of table rows, to record the rows. vitest has no hook for this. */
-const ROW_RECORDER = `
-import { recordRow as windtunnelRecordRow } from ${TABLE_ROWS};
-formatTitle = ((real) => (template, values, ...rest) => windtunnelRecordRow(real(template, values, ...rest), template, values))(formatTitle);`;
 
 const WRAPPED = /^windtunnel-([a-z-]+):(.*)$/;
 
@@ -87,11 +81,7 @@ export function hookModules(next: ProjectPlace): void {
     },
     load(url, context, nextLoad) {
       const [, kind, encoded] = WRAPPED.exec(url) ?? [];
-      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS))
-        return withRowRecorder(
-          url,
-          whileLoading(() => nextLoad(url, context)),
-        );
+      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return whileLoading(() => nextLoad(url, context));
       const real = JSON.stringify(decodeURIComponent(encoded));
       const source = `import * as real from ${real};\nexport * from ${real};\n${WRAPPERS[kind as keyof typeof WRAPPERS]}\n`;
       return { format: 'module', source, shortCircuit: true };
@@ -114,12 +104,6 @@ function whileLoading(load: () => LoadFnOutput): LoadFnOutput {
   } finally {
     isLoading = wasLoading;
   }
-}
-
-function withRowRecorder(url: string, loaded: LoadFnOutput): LoadFnOutput {
-  if (loaded.format !== 'module' || !/\/(vitest|@vitest\/runner)\/dist\//.test(url)) return loaded;
-  const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
-  return source.includes('\nfunction formatTitle(') ? { ...loaded, source: source + ROW_RECORDER } : loaded;
 }
 
 function wrapped(kind: keyof typeof WRAPPERS, { url }: ResolveFnOutput): ResolveFnOutput {

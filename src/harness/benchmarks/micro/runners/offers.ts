@@ -9,8 +9,6 @@ import type { SelfTimed } from '../ready-benchmark.ts';
 export interface Declared {
   readonly name: string;
   readonly mode: string;
-  /** Whether the task is a row of `describe.each` or `test.each`. */
-  readonly each?: boolean;
   readonly tasks?: Declared[];
   readonly context?: unknown;
 }
@@ -23,10 +21,6 @@ export interface Offer {
   readonly path: readonly string[];
   /** Name of the tinybench `Bench` that has this benchmark. It becomes part of the id only if `path` is ambiguous. */
   readonly group?: string | undefined;
-  /** The vitest tasks around the benchmark: its file, then the blocks and tests that `path` names. */
-  readonly tasks?: readonly Declared[] | undefined;
-  /** Number of tinybench's tasks that the file added before this one. */
-  readonly position?: number;
   /** Runs the hooks that precede the benchmark. @throws Error naming what is not supported */
   start(): Promise<Started>;
 }

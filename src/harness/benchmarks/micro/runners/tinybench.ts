@@ -34,8 +34,6 @@ export type BenchClass = new (options?: BenchOptions) => RealBench;
 
 const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupIterations: 0 };
 
-let addedTasks = 0;
-
 /**
  * Returns a subclass of `Real` that hands its tasks to Windtunnel for measuring.
  * @param tasksNow under vitest, returns the file, blocks and test around the task that is being added
@@ -60,8 +58,6 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
       const tasks = tasksNow?.();
       const offer: Offer = {
         path: [...pathOf(tasks ?? []), name],
-        tasks,
-        position: addedTasks++,
         // Ignore the name of a `Bench` that vitest created, because it is only a position number.
         group: tasks === undefined ? this.name : undefined,
         start: () => {

@@ -5,7 +5,6 @@ import { format, inspect } from 'node:util';
 import { Bench } from 'tinybench';
 import { type Hooks, offerTree, runHooks } from './describe-tree.ts';
 import { andThen, type Declared } from './offers.ts';
-import { recordRow } from './table-rows.ts';
 import { type BenchClass, type BenchOptions, offering, startTask } from './tinybench.ts';
 
 type Work = (...values: unknown[]) => unknown;
@@ -54,9 +53,9 @@ function declarer(kind: Kind, mode = 'run'): Work {
       const work = args.find((arg) => typeof arg === 'function') as Work;
       for (const [at, row] of rows.entries()) {
         const values: unknown[] = Array.isArray(row) ? row : [row];
-        const title = recordRow(titleOf(nameOf(name), values, at), nameOf(name), values);
+        const title = titleOf(nameOf(name), values, at);
         const run = (context: unknown): unknown => (spreads ? work(...values) : work(row, context));
-        current.tasks?.push({ ...nodeOf(kind, title, mode, run), each: true });
+        current.tasks?.push(nodeOf(kind, title, mode, run));
       }
     };
   const modifiers: Readonly<Record<string, () => unknown>> = {

@@ -5,7 +5,7 @@ import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { measureFreeCores } from '../../../run/plan/free-cores.ts';
 import { acceptCount } from '../../lists/accepted.ts';
-import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
+import type { GateLists } from '../../lists/listed-ids.ts';
 import { ignoreSmallChanges } from '../../lists/min-change.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
 import { makeDeadline } from '../../../compare/rounds/deadline.ts';
@@ -33,7 +33,7 @@ const ROUND_MS = 1_400;
 /** Share of --budget that the trial runs may take. The default budget grows by their time. */
 const TRIAL_SHARE = 0.5;
 
-export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
+export async function listBenchmarkSubjects(context: GateContext, lists: GateLists): Promise<SubjectListing> {
   const { trees, clock, signal, random, shard } = context;
   await using _servers = serveVitest(context.signal);
   const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
@@ -41,7 +41,6 @@ export async function listBenchmarkSubjects(context: GateContext, given: GateLis
   context.onStep('listing the benchmarks of both commits');
   const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
   if (context.timed !== undefined) checkTimed(context.timed, list);
-  const lists = withListedIds(given, list.both, (note) => context.onNote?.(note));
   const isOurs = (id: string) => isInShard(id, shard);
   const ours = list.both.filter(({ id }) => isOurs(id));
   return {
@@ -119,9 +118,8 @@ async function prepareBenchmarks(
       ...(valgrind === undefined ? [] : await countSubjects(experiments, { ...context, budgetMs })),
     ],
     annotate(subject) {
-      const formerId = pairs.find(({ id }) => id === subject.id)?.formerId;
       const importShare = experiments.find(({ id }) => id === subject.id)?.importShare ?? 0;
-      return { ...doubtIfDiluted(subject, importShare), ...(formerId !== undefined && { formerId }) };
+      return doubtIfDiluted(subject, importShare);
     },
     explain: (subjects) => profileSlower(subjects, experiments, context),
     answers: () => counted.gaps,

@@ -6,18 +6,18 @@ import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { kindOf } from '../../../benchmarks/micro/file-kind.ts';
-import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
+import { isExcludedBy } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
 import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
 import { type BenchmarkReply, SLOW_CALL_MS } from './benchmark-protocol.ts';
 import type { Injection } from './injection.ts';
-import type { GatedIds } from '../../lists/listed-ids.ts';
 import { readOptionalFile } from '../../trees/manifests.ts';
-import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
+import { type FoundBenchmark, pairBenchmarks, type Renaming } from './pairing.ts';
 
-export interface CommonBenchmark extends GatedIds {
+export interface CommonBenchmark {
+  readonly id: string;
   /** File that defines the benchmark on each side, relative to the project. */
   readonly files: Readonly<Record<Side, string>>;
   /** Name by which each side's file knows the benchmark. The id may be a short form of it. */
@@ -67,7 +67,7 @@ export async function listBenchmarks(
     listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
     listSide('head', projects, { patterns, filter }, surroundings),
   ]);
-  const isWanted = (each: FoundBenchmark) => matchesFilter(each, filter);
+  const isWanted = (each: FoundBenchmark) => each.id.includes(filter);
   const pairs = pairBenchmarks(base.found, head.found, renamings);
   const both: CommonBenchmark[] = [];
   const skipped = [...head.skipped];
@@ -85,10 +85,6 @@ export async function listBenchmarks(
     else
       both.push({
         id: after.id,
-        ...(after.formerId !== undefined && {
-          formerId: after.formerId,
-          isAmbiguous: hasAmbiguousFormerId(after, before, { base: base.found, head: head.found }),
-        }),
         files: { base: before.file, head: after.file },
         names: { base: before.key, head: after.key },
         edited,
@@ -176,13 +172,13 @@ async function listSide(
       isReusable = false;
       try {
         const { listing } = await process.ask({ do: 'list', file, filter }, 'listed');
-        const { suite, formerSuite } = listing;
+        const { suite } = listing;
         isReusable = listing.isReusable;
         skipped.push(...listing.notes.map((reason) => ({ file, reason: reason.replaceAll(join(projects[side], sep), '') })));
         for (const each of listing.benchmarks) {
           const id = `${suite}/${each.name}`;
           const other = found.get(id);
-          if (other === undefined) found.set(id, { ...each, id, suite, formerSuite, file });
+          if (other === undefined) found.set(id, { ...each, id, suite, file });
           else if (id.includes(filter)) broken.push({ side, file, error: `'${id}' is in ${other.file} too` });
         }
       } catch (error) {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { makeFormerNames } from '../../../benchmarks/micro/former-ids.ts';
 import { nameBenchmarks } from '../../../benchmarks/micro/names.ts';
-import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
+import { type FoundBenchmark, pairBenchmarks, type Renaming } from './pairing.ts';
 
 const found = (suite: string, ...names: string[]) =>
   nameBenchmarks(names.map((name) => ({ path: [name] }))).map((each) => ({
@@ -46,29 +45,4 @@ test('a renaming pairs a benchmark or a suite, until BASE has the new name too',
   expect(pairs(found('s', 'old'), found('s', 'new'), renamings)).toEqual(['old = new']);
   expect(pairs(found('s', 'old', 'new'), found('s', 'new'), renamings)).toEqual(['new = new']);
   expect(pairs(found('s', 'one', 'two'), found('t', 'two'), renamings)).toEqual(['two = two']);
-});
-
-/** Benchmarks of the suite 'größe', with the ids that version 0.1 gave them. */
-function foundWithFormerIds(...names: string[]): FoundBenchmark[] {
-  const former = makeFormerNames(names);
-  return found('größe', ...names).map((each, at) => ({ ...each, formerSuite: 'gr-e', formerId: `gr-e/${former[at]}` }));
-}
-
-test('a renaming may have the ids and suites of version 0.1', () => {
-  const [base, head] = [foundWithFormerIds('prüfen'), foundWithFormerIds('wägen')];
-  expect(pairs(base, head, [{ from: 'gr-e/pr-fen', to: 'gr-e/w-gen' }])).toEqual(['prüfen = wägen']);
-  expect(pairs(base, found('size', 'prüfen'), [{ from: 'gr-e', to: 'size' }])).toEqual(['prüfen = prüfen']);
-  const withRival = [...base, ...found('gr-e', 'pr fen')];
-  expect(pairs(withRival, head, [{ from: 'gr-e/pr-fen', to: 'größe/wägen' }])).toEqual(['pr fen = wägen']);
-});
-
-test('a former id is ambiguous if another benchmark has it on either side', () => {
-  const ambiguous = (base: FoundBenchmark[], head: FoundBenchmark[]): string[] =>
-    [...pairBenchmarks(base, head, [])].flatMap(([after, before]) =>
-      hasAmbiguousFormerId(after, before, { base, head }) ? [after.key] : [],
-    );
-  const base = foundWithFormerIds('a + b', 'a - b');
-  expect(ambiguous(base, foundWithFormerIds('a + b', 'a - b', 'a * b'))).toEqual([]);
-  expect(ambiguous(base, foundWithFormerIds('a - b', 'a + b'))).toEqual(['a - b', 'a + b']);
-  expect(ambiguous(base, [...foundWithFormerIds('a + b', 'a - b'), ...found('gr-e', 'a b')])).toEqual(['a + b']);
 });

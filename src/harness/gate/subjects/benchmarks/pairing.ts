@@ -23,7 +23,6 @@ export function readRenamings(path: string): Promise<Renaming[]> {
 export interface FoundBenchmark extends ListedBenchmark {
   readonly id: string;
   readonly suite: string;
-  readonly formerSuite?: string | undefined;
   readonly file: string;
 }
 
@@ -35,36 +34,13 @@ function symbolsOf({ key }: FoundBenchmark): string {
   return key.replaceAll(/ > |(?<=\S)-(?=\S)|[\p{L}\p{N}\p{M}\s.,:_()'"]/gu, '');
 }
 
-/** Returns the current form of an id or a suite's name. A name of version 0.1 is translated only if it is unambiguous. */
-function resolveName(name: string, all: readonly FoundBenchmark[]): string {
-  const meanings = all.flatMap(({ id, formerId, suite, formerSuite }) => [
-    ...(name === id || name === formerId ? [id] : []),
-    ...(name === suite || name === formerSuite ? [suite] : []),
-  ]);
-  const [only, other] = new Set(meanings);
-  return only !== undefined && other === undefined ? only : name;
-}
-
-/** Whether this benchmark's id in version 0.1 is also the current or former id of another benchmark, in HEAD or in BASE. */
-export function hasAmbiguousFormerId(
-  after: FoundBenchmark,
-  before: FoundBenchmark,
-  all: Readonly<Record<'base' | 'head', readonly FoundBenchmark[]>>,
-): boolean {
-  const { formerId } = after;
-  const isRival = (other: FoundBenchmark): boolean =>
-    other !== after && other !== before && (other.id === formerId || other.formerId === formerId);
-  return formerId !== undefined && (all.head.some(isRival) || all.base.some(isRival));
-}
-
 /** Maps each benchmark of HEAD to its counterpart in BASE, if it has one. Identical names take priority over renamings. */
 export function pairBenchmarks(
   base: readonly FoundBenchmark[],
   head: readonly FoundBenchmark[],
   renamings: readonly Renaming[],
 ): Map<FoundBenchmark, FoundBenchmark> {
-  const current = renamings.map(({ from, to }) => ({ from: resolveName(from, base), to: resolveName(to, head) }));
-  const isRenamed = (from: string, to: string) => current.some((each) => each.from === from && each.to === to);
+  const isRenamed = (from: string, to: string) => renamings.some((each) => each.from === from && each.to === to);
   const ways: readonly ((before: FoundBenchmark, after: FoundBenchmark) => boolean)[] = [
     (before, after) => before.key === after.key && before.suite === after.suite,
     (before, after) => isRenamed(before.id, after.id),

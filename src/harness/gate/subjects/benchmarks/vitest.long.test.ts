@@ -136,7 +136,6 @@ describe.each(VERSIONS)('vitest %s', (version) => {
     const around = { clock: systemClock, signal: new AbortController().signal, random: new Random(1), core: undefined };
     const { both, broken } = await listBenchmarks(projects, { filter: 'shop/大' }, around);
     expect([both.map(({ id }) => id), broken]).toEqual([['shop/大-row-it'], []]);
-    expect(both[0]?.formerId).toBe('shop/name-object-object-row-it-no-2');
     const { samples } = await playPairedRound(
       (await prepareBenchmark(known(both[0], 'it was listed'), projects, undefined, around)).pair,
       around,

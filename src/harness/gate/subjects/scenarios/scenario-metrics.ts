@@ -5,7 +5,7 @@ import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { HUGE, type Leap, MIN_CHANGE } from '../../../compare/rounds/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import { type PlannedQuestion, nameQuestion } from '../../../result/parts/questions.ts';
-import { leastChangeFor, type Threshold, tighteningFor } from '../../lists/thresholds.ts';
+import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
 import { FIRST_LOOK } from '../../../compare/rounds/round-needs.ts';
 import type { LateRoute } from './counts/late-routes.ts';
@@ -95,7 +95,7 @@ export class ScenarioMetrics {
   }
 
   /** Asks for the time of routes that the load is known to send, so that the gate waits for rare ones. */
-  expect(routes: readonly Pick<SentRequest, 'load' | 'name' | 'formerName' | 'operation'>[]): void {
+  expect(routes: readonly Pick<SentRequest, 'load' | 'name' | 'operation'>[]): void {
     for (const route of routes) this.#register(expectedMedian(`${route.load}: ${route.operation}`, route));
     this.#update();
   }
@@ -170,9 +170,7 @@ export class ScenarioMetrics {
     // The id of a fixed request's time has only its method, so its route is a second name.
     const names = question.route === undefined ? [id] : id === nameQuestion(question) ? [question] : [id, question];
     const [listed] = names.flatMap((each) => leastChangeFor(each, entries) ?? []);
-    const usual = inherited ?? rule.leastChange;
-    const tightening = question.route && tighteningFor(question, entries);
-    const leastChange = listed ?? (usual && Math.min(usual, tightening ?? usual));
+    const leastChange = listed ?? inherited ?? rule.leastChange;
     const isStricter = rule.minChangeBytes !== undefined && listed !== undefined && listed < (rule.leastChange ?? 0);
     const metric = {
       id,

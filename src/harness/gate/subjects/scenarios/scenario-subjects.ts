@@ -10,7 +10,6 @@ import { type CountedScenario, countScenario } from './count-scenario.ts';
 import type { ComparedCosts } from './costs/cost-answers.ts';
 import { describeFailedCounts } from './counts/failure-notes.ts';
 import { explainSlower } from './explain-slower.ts';
-import { withTrafficOfServices } from './former-traffic-ids.ts';
 import { addLines, toLineSource } from './lines/add-lines.ts';
 import { makeSurroundings } from './loads/count-load.ts';
 import type { UncomparedScenario } from './without-base.ts';
@@ -20,8 +19,7 @@ import { type GatedSuite, gateSuite } from './suite/gate-suite.ts';
 /** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
-export function listScenarioSubjects(context: GateContext, given: GateLists): SubjectListing {
-  const lists = withTrafficOfServices(given, context.scenarios, context.onNote);
+export function listScenarioSubjects(context: GateContext, lists: GateLists): SubjectListing {
   return { isEmpty: context.scenarios.length === 0, lists, prepare: () => prepareScenarios(context, lists) };
 }
 

@@ -97,7 +97,6 @@ export class FaultRecording {
       tagged: tagged && all.tagged && { seen: all.tagged.seen, select: (part, filter) => tagged.select(part, filter) },
       whole: all,
       ...(all.lag && { lag: all.lag }),
-      ...(all.routes && { routes: all.routes }),
     };
   }
 

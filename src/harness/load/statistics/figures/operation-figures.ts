@@ -1,6 +1,7 @@
 // Computes the values that thresholds on operations judge. Counts and shares cover the whole run. Times and rates per second
 // leave out the warm-up. The reason is that slow responses are allowed in the warm-up, but failures are not.
 
+import { didYouMeanName } from '../../../../runtime/did-you-mean.ts';
 import { findMeant } from '../../../../runtime/misspelling.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
@@ -16,7 +17,6 @@ import { lengthOf, measuredPart, perSecond, rateIn, type Stretch } from '../rate
 import type { SampleRecorder } from '../requests/sample-recorder.ts';
 import type { SeenTags } from '../tags/seen-tags.ts';
 import type { TagFilter } from '../tags/tag-filters.ts';
-import type { RouteTable } from '../../../result/routes/route-table.ts';
 
 /** The recorded data that thresholds are evaluated on. Implemented by Recorder. */
 export interface Measurements {
@@ -28,7 +28,6 @@ export interface Measurements {
   stepFailures?(): readonly Failure[];
   /** The generators' schedule lag, in microseconds. */
   readonly lag?: { readonly max: number };
-  readonly routes?: Pick<RouteTable, 'list'>;
   readonly samples?: Pick<SampleRecorder, 'cells'>;
   readonly tagged?: { readonly seen: SeenTags; select(all: Measurements, filter: TagFilter): Measurements } | undefined;
   readonly byFault?: { find(selector: string): FaultMeasurements | undefined };
@@ -55,11 +54,11 @@ export type Observation = Pick<
 >;
 
 /** Returns the names and codes that these thresholds count. */
-export function judgedBy(thresholds: readonly Threshold[], routes?: RouteTable): Judged {
+export function judgedBy(thresholds: readonly Threshold[]): Judged {
   const operations = new Set(thresholds.flatMap(({ selector: { tags } }) => [tags.operation, tags.name]));
   const codes = thresholds.flatMap(({ selector: { tags } }) => (tags.code === undefined ? [] : [codesMeantBy(tags.code)]));
   return {
-    operation: (name) => operations.has(name) || operations.has(routes?.formerNames.get(name) ?? name),
+    operation: (name) => operations.has(name),
     code: (code) => codes.some((isMeant) => isMeant(code)),
   };
 }
@@ -105,7 +104,8 @@ export function missingOperation(measurements: Measurements, { load, operation }
   const all = [...measurements.measured(), ...(measurements.steps?.() ?? [])];
   const names = [...new Set(all.filter((cell) => (load ?? cell.load) === cell.load).map((cell) => cell.operation))];
   if (names.includes(operation)) return undefined;
-  return { note: `no operation or step was called '${operation}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
+  const others = names.length === 0 ? '' : `; there were ${listed(names)}`;
+  return { note: `no operation or step was called '${operation}'${others}${didYouMeanName(operation, names)}` };
 }
 
 export function listed(names: readonly string[]): string {

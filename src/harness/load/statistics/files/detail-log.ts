@@ -81,10 +81,7 @@ export class DetailLog implements Listener {
     const traffic = this.#traffic.toSorted((a, b) => a.atMs - b.atMs);
     const ofLinks = await this.#readLinkCalls(routeNames).catch(() => undefined);
     const details: Details = { calls: this.#calls, traffic, ...ofLinks, checks: this.#checks, ...members, isCut: this.#isCut };
-    await writeFile(
-      join(folder, DETAILS_FILE),
-      JSON.stringify(documentWithoutSecrets(details, ['operation', 'formerName', 'name', 'route'])),
-    );
+    await writeFile(join(folder, DETAILS_FILE), JSON.stringify(documentWithoutSecrets(details, ['operation', 'name', 'route'])));
   }
 
   async #readLinkCalls(routeNames: RouteNames): Promise<Pick<Details, 'linkCalls' | 'statements'>> {
@@ -114,14 +111,11 @@ export class DetailLog implements Listener {
     };
   }
 
-  #addCall(
-    { load, operation, route, outcome, code = 'unknown', message, sentMs, atMs, pausedMs = 0 }: Ended,
-    kind: Call['kind'],
-  ): void {
+  #addCall({ load, operation, outcome, code = 'unknown', message, sentMs, atMs, pausedMs = 0 }: Ended, kind: Call['kind']): void {
     const error = outcome === 'ok' ? undefined : code;
     const shown = error && message && excerpt(message, MAX_MESSAGE_LENGTH);
     const times = { startMs: Math.round(sentMs - pausedMs), endMs: Math.round(atMs), tookMs: Number((atMs - sentMs).toFixed(2)) };
-    this.#add(this.#calls, { load, operation, formerName: route?.formerName, kind, ...times, error, message: shown });
+    this.#add(this.#calls, { load, operation, kind, ...times, error, message: shown });
   }
 
   #add<Entry>(entries: Entry[], entry: Entry): void {

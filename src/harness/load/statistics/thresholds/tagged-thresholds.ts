@@ -8,14 +8,12 @@ import type { PhaseInterval } from '../../../scenario/phases.ts';
 import type { MetricSelector, Threshold } from '../../../scenario/thresholds.ts';
 import { asRequests, samplesFor } from '../figures/flow-figures.ts';
 import { cellsFor, type Measurements, ofAnyPhase } from '../figures/operation-figures.ts';
-import { listRenamedRoutes, withFormerNames } from './former-names.ts';
 
-/** Returns the measurements of the selector's fault that have its tags of the user's, with routes under the name that it uses. */
+/** Returns the measurements of the selector's fault that have its tags of the user's. */
 export function selectTagged(all: Measurements, { tags }: MetricSelector): Measurements {
   const { userTags, fault } = tags;
   const measurements = fault === undefined ? all : (all.byFault?.find(fault)?.select(all) ?? NOTHING);
-  const tagged = userTags === undefined ? measurements : (measurements.tagged?.select(measurements, userTags) ?? NOTHING);
-  return withFormerNames(tagged, listRenamedRoutes(measurements, tags));
+  return userTags === undefined ? measurements : (measurements.tagged?.select(measurements, userTags) ?? NOTHING);
 }
 
 const NOTHING: Measurements = { measured: () => [], droppedByPhase: () => [], failures: () => [] };
@@ -70,26 +68,20 @@ export function coveredBy(
   thresholds: readonly Threshold[],
   measurements: Measurements,
 ): Pick<ThresholdResult, 'covers'> {
-  const renamed = listRenamedRoutes(measurements, selector.tags);
-  if ((selector.tags.userTags === undefined && renamed.length === 0) || !countsFailures(selector.name)) return {};
+  if (selector.tags.userTags === undefined || !countsFailures(selector.name)) return {};
   const siblings = new Map(
     thresholds
       .filter((each) => each.selector.name === selector.name && each.selector.tags.userTags !== undefined)
       .map((each) => [JSON.stringify(each.selector.tags.userTags), each.selector]),
   );
-  const tagged = [...siblings.values()].flatMap((each) =>
-    countedBy(selector, withFormerNames(selectTagged(measurements, each), renamed)),
-  );
-  const all = countedBy(selector, withFormerNames(measurements, renamed));
+  const tagged = [...siblings.values()].flatMap((each) => countedBy(selector, selectTagged(measurements, each)));
+  const all = countedBy(selector, measurements);
   const failures = (cells: readonly Counted[], of: Pick<Counted, 'load' | 'name'>): number =>
     sum(cells, ({ load, name, failed }) => (load === of.load && name === of.name ? failed : 0));
   const own = countedBy(selector, selectTagged(measurements, selector));
   const subjects = new Map(own.map(({ load, name }) => [`${load} ${name}`, { load, name }]));
-  const covered = [...subjects.values()].filter(
-    (subject) => selector.tags.userTags === undefined || failures(tagged, subject) >= failures(all, subject),
-  );
-  const routes = renamed.filter((route) => covered.some(({ load }) => load === route.load));
-  return { covers: [...covered, ...routes.map(({ load, name }) => ({ load, name }))] };
+  const covered = [...subjects.values()].filter((subject) => failures(tagged, subject) >= failures(all, subject));
+  return { covers: covered };
 }
 
 /** Returns the periods in which a threshold on the failures of one fault replaces the defaults. They still judge other faults. */

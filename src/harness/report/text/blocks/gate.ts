@@ -138,6 +138,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
   const { unused, counting, lapsed = [], skipped = [], scenarios = [], added, removed, broken } = gate;
   const remark = (label: string, text: Phrase): Paragraph => paragraph(text, { label, tone: 'doubtful' });
   const timed = counting?.timed ?? [];
+  const unmatched = gate.unmatched ?? [];
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
   return [
     paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
@@ -146,16 +147,18 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('changed, but not seen to run', unreachedPhrase(gate)),
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
-    ...unused.map(({ benchmark, commit }) =>
-      remark(
-        'unused acceptance',
-        phrase`${quote(benchmark)}${commit === undefined ? '' : phrase` (${quote(commit.slice(0, 7))})`} ${whyUnused(benchmark, gate)}`,
+    ...unused
+      .filter(({ benchmark }) => !unmatched.some((each) => each.benchmark === benchmark && each.nearest !== undefined))
+      .map(({ benchmark, commit }) =>
+        remark(
+          'unused acceptance',
+          phrase`${quote(benchmark)}${commit === undefined ? '' : phrase` (${quote(commit.slice(0, 7))})`} ${whyUnused(benchmark, gate)}`,
+        ),
       ),
-    ),
-    ...[...Map.groupBy(gate.unmatched ?? [], ({ file }) => file)].map(([file, entries]) =>
+    ...[...Map.groupBy(unmatched, ({ file }) => file)].map(([file, entries]) =>
       remark(
         `unused in ${file}`,
-        phrase`nothing in this gate matches ${quote(namesInShort(entries.map(({ benchmark }) => `'${benchmark}'`)))}. Correct the name, or remove the entry if no other gate needs it.`,
+        phrase`nothing in this gate matches ${quote(entries.map(describeUnmatched).join(', '))}. Correct the name, or remove the entry if no other gate needs it.`,
       ),
     ),
     ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
@@ -299,6 +302,10 @@ function summariseRisenCounts(gate: Gate): Item[] {
     .filter(({ topic }) => topic === COUNT_TOPIC);
   if (risen.length <= 1) return risen.map(({ reason }) => ({ text: reason }));
   return [{ text: `${risen.length} counts rose. They are marked 'more' in the table of counts above.` }];
+}
+
+function describeUnmatched({ benchmark, nearest }: NonNullable<Gate['unmatched']>[number]): string {
+  return nearest === undefined ? `'${benchmark}'` : `'${benchmark}' (did you mean '${nearest}'?)`;
 }
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */

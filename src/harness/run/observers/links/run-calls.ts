@@ -206,7 +206,6 @@ export class RunCalls implements Listener, SurveyLinks {
       load,
       operation: route?.name ?? operation,
       name: named?.name ?? operation,
-      formerName: named?.formerName,
       route,
       // Think time shifts the start of an iteration, whose own clients may have sent requests before it.
       fromMs: offsetMs + sentMs - (exchange === undefined ? pausedMs : 0),

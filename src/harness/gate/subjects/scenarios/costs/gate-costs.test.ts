@@ -6,7 +6,6 @@ import { suggestRatio } from '../../../../report/text/gate/gate-format.ts';
 import { validateScenario } from '../../../../scenario/validate.ts';
 import { worseText } from '../../../../verdict/gate-questions.ts';
 import { accept } from '../../../lists/accepted.ts';
-import { withTrafficOfServices } from '../former-traffic-ids.ts';
 import { planFaultRun, planFaults } from './cost-plan.ts';
 import { gateCosts } from './gate-costs.ts';
 
@@ -122,17 +121,12 @@ test.each([
   },
 );
 
-test('accepted.json accepts a cost by its id, by a wildcard, and by the former id of a pair of members', async () => {
+test('accepted.json accepts a cost by its id, and by a wildcard', async () => {
   const [row] = (await gate(changing({ bytes: 1_500 }))).subjects.filter(({ verdict }) => verdict === 'slower');
   const verdictWith = (benchmark, ratio) => {
-    const lists = withTrafficOfServices({ acceptances: [{ benchmark, ratio, reason: 'wanted' }], thresholds: [] }, [makeStore()]);
-    return accept(row, lists.acceptances).verdict;
+    return accept(row, [{ benchmark, ratio, reason: 'wanted' }]).verdict;
   };
-  for (const id of [
-    'each write: bytes between members',
-    'store *: bytes between members',
-    'store db-1: bytes to db-2 per request',
-  ])
+  for (const id of ['each write: bytes between members', 'store *: bytes between members'])
     expect([verdictWith(id, suggestRatio(row)), verdictWith(id, 2)]).toEqual(['accepted', 'slower']);
   expect(verdictWith('store *: bytes to disk', 9)).toBe('slower');
 });

@@ -33,8 +33,7 @@ export interface RouteSide {
   readonly requests: readonly SingleRequest[];
 }
 
-export interface CountedRoute
-  extends Pick<SentRequest, 'load' | 'name' | 'formerName' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
+export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
 
 export function isMissed({ from, to }: Edge, { service }: LinkGap): boolean {
   return service === undefined || service === from || service === to;
@@ -81,10 +80,9 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
   };
   const [inBase, inHead] = [index(base), index(head)];
   const routes = new Map([...base.sent, ...head.sent].map((request) => [routeKey(request), request]));
-  return [...routes].map(([key, { load, name, formerName, operation }]) => ({
+  return [...routes].map(([key, { load, name, operation }]) => ({
     load,
     name,
-    formerName,
     operation,
     base: inBase(key),
     head: inHead(key),

@@ -71,11 +71,11 @@ test.for([
 
 test('a bug is thrown', () => expect(complete({ judge: () => assert.fail('a bug') })).rejects.toThrow('a bug'));
 
-test('a threshold may name a route by its former name', () => {
+test('a threshold may name a route that was counted', () => {
   expect(
     listUnreached({ name: 'shop', thresholds: [{ selector: { tags: { operation: 'GET /old' } } }] }, [
       { name: 'other' },
-      { name: 'new', route: { formerName: 'GET /old' } },
+      { name: 'new', route: { name: 'GET /old' } },
     ]),
   ).toEqual([]);
 });

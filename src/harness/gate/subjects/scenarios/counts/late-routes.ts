@@ -106,7 +106,7 @@ export function listUnreached({ name, thresholds }: ValidScenario, counted: read
   const named = new Set(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []).filter(isRoute));
   return [...named]
     .map((route) => makeId(route))
-    .filter((route) => !counted.some((each) => each.route?.name === route || each.route?.formerName === route))
+    .filter((route) => !counted.some((each) => each.route?.name === route))
     .map((route) => leaveUncounted({ name: `${name} ${route}` }));
 }
 

@@ -84,19 +84,19 @@ test('requests and steps have a median, a tail and a share of failures', () => {
   ]);
 });
 
-test.for([
-  { name: 'GET /a', isFixed: true },
-  { name: 'GET', formerName: 'old' },
-])('a single request has no total, and gets the route %j', (route) => {
-  const routes = [
-    { ...route, load: 'admin' },
-    { load: 'web', name: 'POST' },
-    { ...route, load: 'web' },
-  ];
-  expect(failureShares(makeResult({ requests: [counts, request], routes, subjects: undefined }))).toMatchObject([
-    { about: { route: routes[2] }, rule: { floor: 0.1, leap: { change: Math.log(50) } } },
-  ]);
-});
+test.for([{ name: 'GET /a', isFixed: true }, { name: 'GET' }])(
+  'a single request has no total, and gets the route %j',
+  (route) => {
+    const routes = [
+      { ...route, load: 'admin' },
+      { load: 'web', name: 'POST' },
+      { ...route, load: 'web' },
+    ];
+    expect(failureShares(makeResult({ requests: [counts, request], routes, subjects: undefined }))).toMatchObject([
+      { about: { route: routes[2] }, rule: { floor: 0.1, leap: { change: Math.log(50) } } },
+    ]);
+  },
+);
 
 test.for([
   ['ms', 10, 2, { loads: [{ ended: 5 }], requests: [{ count: 15 }] }, 0.6],

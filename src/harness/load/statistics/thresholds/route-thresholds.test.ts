@@ -31,7 +31,7 @@ function judge(metric: string) {
   const results = evaluateThresholds(scenario.thresholds, recorder, () => 10_000);
   const isExcused = (name: string) => limitsOn({ kind: 'request', load: 'shop', name }, findLimits(results)).length > 0;
   return {
-    observed: results[0]?.observed,
+    ...results[0],
     excused: recorder
       .steps()
       .map(({ operation }) => operation)
@@ -40,14 +40,18 @@ function judge(metric: string) {
 }
 
 test.each([
-  ['operation:POST /graphql', ['cart', 'catalog']],
   ['operation:POST /graphql cart', ['cart']],
   ['operation:POST /graphql declared', ['declared']],
 ])('a threshold on {%s} judges and excuses %j, and nothing else', (tags, operations) => {
   const excused = operations.map((each) => `POST /graphql ${each}`);
-  expect(judge(`requests_failed{${tags}}`)).toEqual({ observed: operations.length, excused });
+  expect(judge(`requests_failed{${tags}}`)).toMatchObject({ observed: operations.length, excused });
 });
 
-test("with a user's tag, it does not excuse the failures without that tag", () => {
-  expect(judge('requests_failed{operation:POST /graphql,type:api}')).toEqual({ observed: 1, excused: [] });
+test.each(['POST /graphql', 'POST /graphql Cart'])('a threshold on %s, which no route is called, is undecided', (name) => {
+  expect(judge(`requests_failed{operation:${name}}`)).toMatchObject({
+    passed: false,
+    undecided: true,
+    note: expect.stringContaining("did you mean 'POST /graphql cart'?"),
+    excused: [],
+  });
 });
