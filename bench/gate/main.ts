@@ -18,6 +18,7 @@ import { measureBeside } from './beside.ts';
 import { copyShop, POSTGRES_CLIENT } from './copy-shop.ts';
 import { measurePlans } from './plans.ts';
 import { buildAndEdit, commitShop, type Edit } from './shop-repository.ts';
+import { isMeasured } from '../../src/harness/result/documents/rows.ts';
 
 interface Change {
   readonly edit?: Edit;
@@ -74,7 +75,7 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
   const [path] = await listGates(results);
   const { subjects, setUpSeconds = 0 } = path === undefined ? { subjects: [] } : await readGate(path);
   const isNamed = subjects.some(
-    ({ id, verdict, causes, reason }) => verdict === 'slower' && finding?.test(`${id} ${causes?.[0]?.name ?? reason}`),
+    (row) => isMeasured(row) && row.verdict === 'slower' && finding?.test(`${row.id} ${row.causes?.[0]?.name ?? row.reason}`),
   );
   if (finding === undefined ? code !== EXIT.passed : !isNamed) {
     process.exitCode = 1;

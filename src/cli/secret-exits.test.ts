@@ -8,7 +8,7 @@ import { withoutRows } from '../harness/explore/resilience/questions.ts';
 import { concludeGate } from '../harness/gate/gate-verdict.ts';
 import { leaveUncounted } from '../harness/gate/subjects/scenarios/counts/late-routes.ts';
 import { nameRoute } from '../harness/gate/subjects/scenarios/counts/count-questions.ts';
-import { withoutCounts } from '../harness/gate/subjects/scenarios/counts/judge-counts.ts';
+import { withoutCounts } from '../harness/gate/subjects/scenarios/scenario-rows.ts';
 import { DetailLog } from '../harness/load/statistics/files/detail-log.ts';
 import { createProgress } from '../harness/report/text/progress.ts';
 import { sampleServiceGate } from '../harness/report/text/testing/sample-gate.ts';
@@ -38,12 +38,13 @@ test.each([true, false])('a note hides the start of a secret at its end; on a te
 test('a gate has no secret, keeps its enums, and accepts a gap by the id that it shows', () => {
   const causes = [{ kind: 'statement', name: `select ${SECRET}`, service: 'db', unit: 'calls', base: 0, head: 9 } as const];
   const counted = { route: `GET /${SECRET}`, quantity: 'calls', requests: 3, limit: 2 } as const;
-  const subjects = [{ ...withoutCounts('shop', 'failed', SECRET), causes, counted }];
+  const [, count] = sampleServiceGate().subjects;
+  const subjects = [withoutCounts('shop', 'failed', SECRET), { ...count, part: counted.route, causes, counted }];
   const open = { ...leaveUncounted({ name: nameRoute('shop', { load: 'a', name: counted.route }) }), reason: SECRET };
   const gaps = [{ benchmark: 'shop a: GET /***', reason: 'rare', unanswered: true } as const];
   const gate = concludeGate({ ...sampleServiceGate(), command: ['gate', SECRET], subjects }, { answers: [open], gaps });
   expect(JSON.stringify(gate)).not.toContain('ZQ');
-  expect(gate.subjects).toMatchObject([{ verdict: 'failed', reason: '***' }]);
+  expect(gate.subjects).toMatchObject([{ verdict: 'failed', reason: '***' }, { counted: { quantity: 'calls' } }]);
   expect(gate.questions).toContainEqual(expect.objectContaining({ name: 'shop a: GET /***', accepted: 'rare' }));
 });
 

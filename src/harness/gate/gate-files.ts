@@ -7,10 +7,11 @@ import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
 import { renderGatePage } from '../report/page/gate-page.ts';
 import { readChecked } from '../result/storage/checked-json.ts';
 import { createResultFolder } from '../result/storage/files.ts';
-import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/documents/gate.ts';
+import { type Gate, GATE_FILE, gateSchema } from '../result/documents/gate.ts';
 import { layOut } from '../result/storage/layout.ts';
 import { writeWhole } from '../result/storage/whole-file.ts';
 import type { GateOutcome } from './prepared-gate.ts';
+import { storedGateSchema } from '../result/storage/migrations/gate.ts';
 
 /** Writes each file atomically. The id of the returned gate is the name of its folder. */
 export async function writeGate(

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { sampleServiceGate } from '../report/text/testing/sample-gate.ts';
+import { sampleRow, sampleServiceGate } from '../report/text/testing/sample-gate.ts';
 import { concludeGate, findOpenFigures, hasFailed, withSaveFailure } from './gate-verdict.ts';
-import { COUNT } from './subjects/scenarios/counts/judge-route.ts';
-import { ASKED, NO_ROUNDS } from './subjects/scenarios/testing/counted.ts';
+import { ASKED } from './subjects/scenarios/testing/counted.ts';
 
-const row = (id, verdict, more) => ({ ...COUNT, id, verdict, first: { ...NO_ROUNDS, ratio: 2 }, ...more });
+const row = (id, verdict, more) => sampleRow(id, verdict, 2, { kind: 'scenario', ...more });
 const open = row('shop web: GET p50', 'undecided', { question: { ...ASKED, figure: 'p50' } });
 const conclude = (...subjects) => concludeGate({ ...sampleServiceGate(), subjects });
 

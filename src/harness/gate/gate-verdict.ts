@@ -1,7 +1,8 @@
 // Applies a team's lists and flags to what a gate has measured, at the end and while rounds go on.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { Acceptance, Gate, GateSubject } from '../result/documents/gate.ts';
+import type { Gate } from '../result/documents/gate.ts';
+import { type Acceptance, type ComparedRow, isJudged } from '../result/documents/rows.ts';
 import { nameQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 import { isBlocking } from '../verdict/questions.ts';
 import { accept, type AcceptedGap } from './lists/accepted.ts';
@@ -46,42 +47,42 @@ export function concludeGate(
 export function withSaveFailure(gate: Gate): Gate {
   const reason = 'the result or a report could not be written';
   const failure: Question = { topic: 'file', name: 'result', answer: 'failed', exitCode: EXIT.error, summary: 'failed', reason };
-  return gate.exit.code === EXIT.passed ? withExit({ ...gate, questions: [...(gate.questions ?? []), failure] }) : gate;
+  return gate.exit.code === EXIT.passed ? withExit({ ...gate, questions: [...gate.questions, failure] }) : gate;
 }
 
-function withExit(gate: MeasuredGate): Gate {
-  const { code, reasons } = judgeGateAnswers(gate, gate.questions ?? []);
+function withExit(gate: Omit<Gate, 'exit'>): Gate {
+  const { code, reasons } = judgeGateAnswers(gate);
   return { ...gate, exit: { code, reasons } };
 }
 
 /** Returns the ids of the figures that keep the gate from passing. Empty if it fails anyway, because rounds cannot change that. */
-export function findOpenFigures(judged: readonly GateSubject[], rules: GateRules): string[] {
+export function findOpenFigures(judged: readonly ComparedRow[], rules: GateRules): string[] {
   if (hasFailed(judged, rules)) return [];
   const open = new Set(findBlocking(judged, rules).map(questionKey));
   return judged.flatMap((each) => (open.has(questionKey(askAbout(each))) ? each.id : []));
 }
 
-export function hasFailed(judged: readonly GateSubject[], rules: GateRules): boolean {
+export function hasFailed(judged: readonly ComparedRow[], rules: GateRules): boolean {
   return findBlocking(judged, rules).some(({ answer }) => answer === 'failed');
 }
 
 /** Whether a row fails the gate because it got worse, and not because it could not be measured. */
-export function hasRegression(judged: readonly GateSubject[], rules: GateRules): boolean {
+export function hasRegression(judged: readonly ComparedRow[], rules: GateRules): boolean {
   return hasFailed(
     judged.filter(({ verdict }) => verdict === 'slower'),
     rules,
   );
 }
 
-function findBlocking(judged: readonly GateSubject[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
+function findBlocking(judged: readonly ComparedRow[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
   const { subjects } = ignoreSmallChanges({ subjects: judged.map((each) => accept(each, acceptances)), counts: [] }, minChange);
   const answers = subjects.map((each) => answerSubject(each, strict));
   return acceptGaps(answers, subjects, gaps).filter(isBlocking);
 }
 
 /** An entry excuses a lack of evidence. It does not excuse a figure whose rounds point to a regression. */
-function acceptGaps(questions: readonly Question[], subjects: readonly GateSubject[], gaps: GateRules['gaps'] = []): Question[] {
-  const rows = new Map(subjects.map((each) => [questionKey(askAbout(each)), each]));
+function acceptGaps(questions: readonly Question[], subjects: readonly ComparedRow[], gaps: GateRules['gaps'] = []): Question[] {
+  const rows = new Map(subjects.filter(isJudged).map((each) => [questionKey(askAbout(each)), each]));
   return questions.map((question) => {
     const { figure: _, answer, ...thing } = question;
     const row = rows.get(questionKey(question));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { GateSubject } from '../result/documents/gate.ts';
+import type { ComparedRow, Measure } from '../result/documents/rows.ts';
 import { sampleServiceGate } from '../report/text/testing/sample-gate.ts';
 import type { Experiment } from '../compare/rounds/experiment.ts';
 import { concludeGate } from './gate-verdict.ts';
@@ -12,7 +12,7 @@ import type { Series } from '../compare/rounds/play-rounds.ts';
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
 const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log(ratio) + (at - 4.5) / 1_000);
 
-function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Series> = {}): Series {
+function seriesOf(better: ComparedRow['better'], ratio: number, over: Partial<Series> = {}): Series {
   const metric = { id: 'closed-loop throughput', measure: 'time', unit: 'per second', better } as const;
   const experiment: Experiment = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
   return {
@@ -31,9 +31,9 @@ function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Se
   };
 }
 
-const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as GateSubject;
+const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as ComparedRow;
 
-const exitOf = (subject: GateSubject, strict = false) =>
+const exitOf = (subject: ComparedRow, strict = false) =>
   concludeGate({ ...sampleServiceGate(), subjects: [subject] }, { strict }).exit;
 
 test.each([
@@ -124,9 +124,10 @@ test('a tail is listed unless the median of the same route has changed too', () 
 });
 
 test('a mean and memory are listed when they changed, and once', () => {
-  const of = (id: string, measure: GateSubject['measure'], ratio: number) => {
+  const of = (id: string, measure: Measure, ratio: number) => {
     const series = seriesOf('lower', ratio);
-    return { ...series, metric: { ...series.metric, id, measure, unit: measure === 'time' ? 'ns' : 'bytes' } } as Series;
+    const label = { experiment: id.slice(0, 5), figure: id.slice(6) };
+    return { ...series, metric: { ...series.metric, id, label, measure, unit: measure === 'time' ? 'ns' : 'bytes' } } as Series;
   };
   const all = [
     of('a/one', 'time', 2),
@@ -148,5 +149,5 @@ test('a mean and memory are listed when they changed, and once', () => {
   const more = { ...of('a/one allocated', 'allocated', 1.3), first: Array.from({ length: 9 }, () => Math.log(1.3)), rerun: [] };
   const [allocated] = subjectsOf([more], 'the budget');
   expect(allocated).toMatchObject({ id: 'a/one allocated', verdict: 'undecided' });
-  expect(exitOf(allocated as GateSubject).code).toBe(EXIT.invalid);
+  expect(exitOf(allocated as ComparedRow).code).toBe(EXIT.invalid);
 });

@@ -8,7 +8,8 @@ import { Random } from '../../runtime/random.ts';
 import { sum } from '../../runtime/sum.ts';
 import { LOOKS } from '../compare/rounds/gate-rule.ts';
 import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
-import { type Acceptance, type Gate, GATE_VERSION, type GateSubject } from '../result/documents/gate.ts';
+import { type Gate, GATE_VERSION } from '../result/documents/gate.ts';
+import { type Acceptance, type ComparedRow, isMeasured } from '../result/documents/rows.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
 import { judgeLikelyFirst } from './first-look.ts';
@@ -42,7 +43,7 @@ import { mayLackBase } from './trees/base-entry.ts';
 import { findCommits } from './trees/commits.ts';
 import { withCopyIfNeeded } from '../systems/sandbox/copy-needs.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
-import { askAbout } from '../verdict/gate-questions.ts';
+import { askAbout, type MeasuredGate } from '../verdict/gate-questions.ts';
 
 const SUBJECT_KINDS: readonly SubjectKind[] = [listBenchmarkSubjects, listCommandSubjects, listScenarioSubjects];
 
@@ -166,7 +167,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
     .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
   const measured = await measure(groups, rules, budgetMs - spentMs, context);
   const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
-  const result: Omit<Gate, 'exit'> = {
+  const result: MeasuredGate = {
     ...describeHeading(prepared, environment),
     base: sideOf(trees.base, options.base),
     head: sideOf(trees.head, options.head),
@@ -216,7 +217,7 @@ async function measure(
 ): Promise<Pick<Gate, 'subjects' | 'counts'>> {
   const { clock, signal } = context;
   const endMs = clock.now() + budgetMs;
-  let counted: GateSubject[] = [];
+  let counted: ComparedRow[] = [];
   for (const group of groups) counted.push(...((await group.count?.(endMs - clock.now())) ?? []));
   const timed = groups.flatMap(({ experiments }) => experiments).filter((each) => !counted.some(({ id }) => id === each.id));
   const series = await playRounds(timed, {
@@ -228,7 +229,7 @@ async function measure(
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   if (!signal.aborted && !hasFailed([...counted, ...judged], rules))
     for (const group of groups) counted = [...((await group.countRest?.(counted, endMs - clock.now())) ?? counted)];
-  let subjects: readonly GateSubject[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
+  let subjects: readonly ComparedRow[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   for (const group of groups)
@@ -250,7 +251,7 @@ function findUnused(
   groups: readonly SubjectGroup[],
   { shard }: GateOptions,
 ): Acceptance[] {
-  const used = new Set(subjects.map(({ acceptance }) => acceptance));
+  const used = new Set(subjects.filter(isMeasured).map(({ acceptance }) => acceptance));
   const usedByCounts = new Set(counts.filter(({ accepted }) => accepted).map(({ benchmark, count }) => `${benchmark} ${count}`));
   const metrics = groups.flatMap(({ experiments }) => experiments).flatMap((experiment) => experiment.metrics);
   const ids = new Set([...metrics, ...subjects].map(({ id }) => id));

@@ -3,12 +3,13 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, formatShare, plural } from '../../runtime/numbers.ts';
 import { perOperation } from '../result/documents/comparison.ts';
-import { type Gate, type GateSubject, markLowerBound, shownValues } from '../result/documents/gate.ts';
+import type { Gate } from '../result/documents/gate.ts';
+import { type ComparedRow, isMeasured, markLowerBound, type MeasuredRow, shownValues } from '../result/documents/rows.ts';
 import { formatCost } from '../result/parts/costs.ts';
 import { nameQuestion, type PlannedQuestion, type Question } from '../result/parts/questions.ts';
 import { type CommandVerdict, completeAnswers, judgeQuestions } from './questions.ts';
 
-export type MeasuredGate = Omit<Gate, 'exit'>;
+export type MeasuredGate = Omit<Gate, 'exit' | 'questions'>;
 
 export interface GatePlan {
   /** The questions that the inputs raise. */
@@ -47,21 +48,22 @@ export function answerGate(
 }
 
 /** @param passed the headline of a pass */
-export function judgeGateAnswers({ status }: MeasuredGate, questions: readonly Question[], passed?: string): CommandVerdict {
+export function judgeGateAnswers({ status, questions }: Omit<Gate, 'exit'>, passed?: string): CommandVerdict {
   return judgeQuestions(questions, { passed, interrupted: status === 'interrupted' ? 'the measurement' : undefined });
 }
 
 /** Returns the question that a row or a metric answers. */
-export function askAbout({ id, question }: Pick<GateSubject, 'id' | 'question'>): PlannedQuestion {
+export function askAbout({ id, question }: Pick<ComparedRow, 'id' | 'question'>): PlannedQuestion {
   return question ?? { topic: 'benchmark', name: id };
 }
 
 /** @param summary the headline of a gate with a regression */
-export function answerSubject(subject: GateSubject, strict = false, summary = 'slower'): Question {
-  const { id, verdict, reason, violated, harmless, notRequired, acceptance } = subject;
+export function answerSubject(subject: ComparedRow, strict = false, summary = 'slower'): Question {
   const asked = askAbout(subject);
-  if (verdict === 'slower' || verdict === 'accepted') {
-    const accepted = acceptance && { accepted: acceptance.reason };
+  if (subject.type === 'skipped') return { ...asked, answer: 'held' };
+  const { id, verdict, reason, violated, harmless, notRequired } = subject;
+  if (isMeasured(subject) && (verdict === 'slower' || verdict === 'accepted')) {
+    const accepted = subject.acceptance && { accepted: subject.acceptance.reason };
     return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary, reason: worseText(subject), ...accepted };
   }
   if (verdict === 'failed')
@@ -78,19 +80,28 @@ export function answerSubject(subject: GateSubject, strict = false, summary = 's
 }
 
 /** Describes a regression: 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */
-export function worseText(subject: GateSubject): string {
-  const { id, measure, base = 0, head = 0, counted } = subject;
-  if (counted !== undefined)
-    return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(counted.limit)}`;
-  if (subject.plan !== undefined) return `${id}: ${plural(head, 'query has', 'queries have')} lost the ${subject.plan.lost}`;
-  if (subject.cost !== undefined)
-    return `${id}: ${formatCost(base, subject.unit)} became ${markLowerBound(subject, 'head', formatCost(head, subject.unit))}`;
-  if (subject.withData !== undefined || subject.brokenLimit !== undefined) return `${id}: ${subject.reason}`;
-  if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
-  const { ratio = NaN } = shownValues(subject);
-  if (subject.sizes !== undefined) return `${id} at the size ${formatCount(subject.sizes[1])}: x${ratio.toFixed(2)}`;
-  if (measure === 'instructions') return `${id} takes more instructions: x${ratio.toFixed(3)}`;
-  return `${id}${measure === 'time' ? ' is slower' : ''}: x${ratio.toFixed(2)}`;
+export function worseText(row: MeasuredRow): string {
+  const { id, measure } = row;
+  const { base = 0, head = 0, ratio = NaN } = shownValues(row);
+  switch (row.type) {
+    case 'count':
+      return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(row.counted.limit)}`;
+    case 'plan':
+      return `${id}: ${plural(head, 'query has', 'queries have')} lost the ${row.plan.lost}`;
+    case 'cost':
+      return `${id}: ${formatCost(base, row.unit)} became ${markLowerBound(row, 'head', formatCost(head, row.unit))}`;
+    case 'growth':
+    case 'limit':
+      return `${id}: ${row.reason}`;
+    case 'sized':
+      return `${id} at the size ${formatCount(row.sizes[1])}: x${ratio.toFixed(2)}`;
+    case 'instructions':
+      return `${id} takes more instructions: x${ratio.toFixed(3)}`;
+    case 'timed':
+    case 'requests':
+      if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
+      return `${id}${measure === 'time' ? ' is slower' : ''}: x${ratio.toFixed(2)}`;
+  }
 }
 
 function answerCounts({ counts }: MeasuredGate, summary: string): Question[] {

@@ -52,10 +52,10 @@ test.each([
     });
     commit(repository, Object.fromEntries(Object.entries(withSteps(3_000)).filter(([path]) => path.startsWith(changed))));
     const { code, out, err } = await gate(repository, '--base', 'HEAD~1', '--format', 'json');
-    const subjects = gateSchema.parse(JSON.parse(out)).subjects.filter(({ measure }) => measure === 'time');
-    const rows = subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first.rounds.length > 0]);
+    const subjects = gateSchema.parse(JSON.parse(out)).subjects.filter(({ figure }) => figure === '');
+    const rows = subjects.map(({ id, verdict, unaffected, first }) => [id, verdict, unaffected, first?.rounds.length > 0]);
     expect(rows).toContainEqual([`${name}/sum`, 'slower', undefined, true]);
-    expect(rows).toContainEqual(['other/sum', 'same', true, false]);
+    expect(rows).toContainEqual(['other/sum', 'skipped', true, false]);
     expect(code).toBe(94);
     expect(err).toContain(explanation);
   },

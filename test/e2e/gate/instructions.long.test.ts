@@ -65,7 +65,7 @@ describe.each(['a mock', 'valgrind'])('with %s', (counter) => {
     expect(code, out + err).toBe(94);
     const gate = gateSchema.parse(JSON.parse(saved(repository, 'gate.json')));
     expect(gate.subjects[0]).toMatchObject({ id: 'work/loop', measure: 'instructions', verdict: 'slower' });
-    expect(gate.subjects[0]?.first.ratio).toBeCloseTo(1.01, 2);
+    expect(gate.subjects[0]?.ratio).toBeCloseTo(1.01, 2);
     expect(gate.subjects[1]).toMatchObject({ id: 'later/parse', measure: 'time' });
     expect(gate.exit.reasons).toContain('work/loop: 4 messages per operation became 4.1');
     expect(out).toContain('only synchronous functions can be counted: later/parse');

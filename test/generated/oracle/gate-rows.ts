@@ -1,6 +1,6 @@
 // Checks that a gate which fails does so for the right route, with the right counts and the right query.
 
-import type { GateSubject } from '../../../src/harness/result/documents/gate.ts';
+import type { ComparedRow, CountRow } from '../../../src/harness/result/documents/rows.ts';
 import type { Journal } from '../model/outcome.ts';
 import { resolveName, type Trial } from '../model/trial.ts';
 import { type Mistake, namesRoute, namesTable } from './mistake.ts';
@@ -8,26 +8,30 @@ import { listHarmful } from './verdict.ts';
 
 const LOSSES: Readonly<Record<string, string>> = { 'dropped-index': 'index', 'wrapped-column': 'index', 'lost-limit': 'bound' };
 
+function listFailedCounts(subjects: readonly ComparedRow[]): CountRow[] {
+  return subjects.filter((row) => row.type === 'count').filter(({ verdict }) => verdict === 'slower');
+}
+
 /** Each lost index or bound needs its row, unless the route fails for its rows anyway. No other table may have one. */
-function checkPlanRows({ application, changes }: Trial, subjects: readonly GateSubject[]): Mistake[] {
+function checkPlanRows({ application, changes }: Trial, subjects: readonly ComparedRow[]): Mistake[] {
   const hasMoreRows = (route: string): boolean =>
-    subjects.some(
-      ({ id, verdict, counted }) => verdict === 'slower' && counted?.quantity === 'rows' && namesRoute(id, application, route),
-    );
+    listFailedCounts(subjects).some(({ id, counted }) => counted.quantity === 'rows' && namesRoute(id, application, route));
   const expected = changes.flatMap((change) => {
     const lost = LOSSES[change.kind];
     if (lost === undefined || !('table' in change) || (lost === 'bound' && hasMoreRows(change.route))) return [];
     return `${lost} of ${resolveName(application, change.table)} in ${change.route}`;
   });
-  const shown = subjects.flatMap(({ plan, causes: [cause] = [] }) => {
-    const route = application.routes.find(({ key }) => namesRoute(cause?.plan?.routes[0] ?? '', application, key));
-    return plan === undefined ? [] : `${plan.lost} of ${plan.table} in ${route?.key}`;
-  });
+  const shown = subjects
+    .filter((row) => row.type === 'plan')
+    .map(({ plan, causes: [cause] = [] }) => {
+      const route = application.routes.find(({ key }) => namesRoute(cause?.plan?.routes[0] ?? '', application, key));
+      return `${plan.lost} of ${plan.table} in ${route?.key}`;
+    });
   if (shown.join() === expected.join()) return [];
   return [{ category: 'wrong figure', check: 'the rows of plans', detail: `${shown.join()} in place of ${expected.join()}` }];
 }
 
-export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], journals: readonly Journal[]): Mistake[] {
+export function checkGateRows(trial: Trial, subjects: readonly ComparedRow[], journals: readonly Journal[]): Mistake[] {
   const { application } = trial;
   const harmful = listHarmful(trial);
   if (harmful.length === 0) return [];
@@ -35,15 +39,14 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
   if (ofPlans.length > 0) return ofPlans;
   // A drawn loop more than doubles the queries of its request. Another count, such as the rows, must not stand in for them.
   const loop = harmful.find((each) => each.kind === 'loop' && each.step.when === undefined);
-  const failing = subjects.flatMap(({ verdict, counted }) => (verdict === 'slower' ? (counted?.quantity ?? []) : []));
+  const failing = listFailedCounts(subjects).map(({ counted }) => counted.quantity);
   // Tests do not wait for each job, so the gate gives the length of its loop in place of its total.
   const quantity =
     trial.hasTests === true && loop?.kind === 'loop' && loop.place === 'job' ? 'repeated statements' : 'statements';
   // If a cache lets the total vary, the row of the loop itself may be the only certain one.
-  const hasOwnRow = subjects.some(
-    ({ verdict, counted, head, causes = [] }) =>
-      verdict === 'slower' &&
-      counted?.quantity === 'repeated statements' &&
+  const hasOwnRow = listFailedCounts(subjects).some(
+    ({ counted, head, causes = [] }) =>
+      counted.quantity === 'repeated statements' &&
       loop?.kind === 'loop' &&
       loop.step.kind === 'query' &&
       head === loop.step.times &&
@@ -53,8 +56,7 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
     return [
       { category: 'wrong figure', check: 'no row has the queries of the loop', detail: failing.join(', '), route: loop.route },
     ];
-  return subjects.flatMap(({ id, verdict, counted: count, causes = [], ...values }): Mistake[] => {
-    if (verdict !== 'slower' || count === undefined) return [];
+  return listFailedCounts(subjects).flatMap(({ id, counted: count, causes = [], ...values }): Mistake[] => {
     const isOfJobs = id.includes(' jobs of ');
     const named = application.routes.find(({ key }) => namesRoute(id, application, key))?.key;
     const route = isOfJobs ? harmful.find((each) => 'place' in each && each.place === 'job')?.route : named;
@@ -73,7 +75,7 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
       const entries = journals.flatMap((each) => (each.side === side ? each[isOfJobs ? 'jobs' : 'requests'] : []));
       // A job also acknowledges itself to the queue.
       const truths = new Set(entries.flatMap((each) => (each.route === route ? each.statements + Number(isOfJobs) : [])));
-      const shown = values[side] ?? NaN;
+      const shown = values[side];
       // A row that states a range must have the truth in it.
       const highest = count.atMost?.[side] ?? shown;
       if (!(highest >= Math.min(...truths) - Number(isOfJobs) && shown <= Math.max(...truths)))

@@ -3,7 +3,7 @@
 import { sum } from '../../../runtime/sum.ts';
 import { FEW_CALLS } from '../../observe/calls/loop-length.ts';
 import type { GateCause } from '../../result/documents/causes.ts';
-import type { RouteCount } from '../../result/documents/gate.ts';
+import type { RouteCount } from '../../result/documents/rows.ts';
 import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
 import { matchStatements } from './older-names.ts';
 

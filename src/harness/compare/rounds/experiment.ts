@@ -4,10 +4,10 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { HUGE, type Leap } from './gate-rule.ts';
-import type { GateSubject } from '../../result/documents/gate.ts';
+import type { ComparedRow, RowLabel, TimedRow } from '../../result/documents/rows.ts';
 
 export interface Experiment {
-  readonly kind: GateSubject['kind'];
+  readonly kind: ComparedRow['kind'];
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
   /** A round may append metrics, such as those of a request that it has seen for the first time. */
@@ -19,7 +19,7 @@ export interface Experiment {
   /** HEAD's time divided by BASE's in a rough trial. The experiment with the highest one gets its first round first. */
   readonly trialRatio?: number | undefined;
   /** Fields that the result has for each of the metrics. */
-  readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
+  readonly details?: Pick<TimedRow, 'edited' | 'callsPerSample'>;
   /** Receives the metrics whose slowdown the next rerun is to confirm. */
   expectRerun?(metrics: readonly Metric[]): void;
   /**
@@ -30,7 +30,8 @@ export interface Experiment {
   play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]>;
 }
 
-export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure' | 'question'> {
+export interface Metric extends Pick<TimedRow, 'unit' | 'better' | 'measure' | 'question'> {
+  readonly label: RowLabel & Pick<TimedRow, 'isTotal'>;
   /** Name that the gate prints: 'suite/name', or scenario and metric. */
   readonly id: string;
   /** ln of the smallest ratio that counts as a change. Default: `MIN_CHANGE`. */

@@ -15,7 +15,7 @@ import {
   type Judgement,
   MIN_CHANGE,
 } from './gate-rule.ts';
-import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../result/documents/gate.ts';
+import { type GateRatios, type TimedRow, SERVICE_MEASURES } from '../../result/documents/rows.ts';
 import { isClearSlowdown, isMemory, type Metric, type Pair } from './experiment.ts';
 import { type Series } from './play-rounds.ts';
 import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, worseningsOf } from './round-needs.ts';
@@ -34,7 +34,7 @@ const TIMES: ReadonlySet<Metric['measure']> = new Set(['time', 'mean', 'tail', '
  * seem to have changed.
  * @param by what ended the measuring, named for metrics with too few rounds
  */
-export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] {
+export function subjectsOf(all: readonly Series[], by: CutShort): TimedRow[] {
   const judgements = judgeMetrics(all.map(({ metric, first }) => ({ metric, worsenings: worseningsOf(metric.better, first) })));
   const subjects = all.flatMap((series) => {
     const first = known(judgements.get(series.metric.id), 'each is judged');
@@ -44,7 +44,7 @@ export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] 
   return subjects.filter((subject) => !isRepetition(subject, subjects));
 }
 
-function judgeSeries(series: Series, first: Judgement, by: CutShort): GateSubject {
+function judgeSeries(series: Series, first: Judgement, by: CutShort): TimedRow {
   const { experiment, metric } = series;
   const { id, measure, unit, better, question } = metric;
   const [worsenings, again] = [worseningsOf(better, series.first), worseningsOf(better, series.rerun)];
@@ -58,8 +58,10 @@ function judgeSeries(series: Series, first: Judgement, by: CutShort): GateSubjec
       ? findTypical(series, series.first.length, countShown(rerun))
       : findTypical(series, 0, countShown(first));
   return {
+    type: 'timed',
     kind: experiment.kind,
     id,
+    ...metric.label,
     measure,
     unit,
     better,
@@ -77,7 +79,7 @@ function judgeSeries(series: Series, first: Judgement, by: CutShort): GateSubjec
 }
 
 /** Returns the fields that say why a metric is undecided, and whether that matters. */
-function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean): Partial<GateSubject> {
+function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean): Partial<TimedRow> {
   const { experiment, metric, disturbed } = series;
   const { fewSamples, notRequired, leastChange } = metric;
   const worsenings = worseningsOf(metric.better, series.first);
@@ -114,7 +116,7 @@ function adviseOn({ experiment, disturbed, metric, first }: Series): string {
 }
 
 /** Every time is listed. Other metrics are listed if they have changed, or seem worse. */
-function isListed(subject: GateSubject, metric: Metric, first: Judgement): boolean {
+function isListed(subject: TimedRow, metric: Metric, first: Judgement): boolean {
   const { measure, verdict, suspected, refuted } = subject;
   const worsenings = worseningsOf(metric.better, subject.first.rounds);
   if (measure === 'time' || verdict === 'slower' || verdict === 'faster') return true;
@@ -143,7 +145,7 @@ function withShownInterval(judgement: Judgement, worsenings: readonly number[]):
  * Returns a value for each side, both from the same rounds. The two medians may come from different rounds, and can then
  * contradict the change on a machine whose speed varies.
  */
-function findTypical({ base, head, metric }: Series, from: number, count: number): GateSubject['typical'] {
+function findTypical({ base, head, metric }: Series, from: number, count: number): TimedRow['typical'] {
   const pairs = base.slice(from, from + count).map((value, at) => ({ base: value, head: head[from + at] ?? 0 }));
   if (!TIMES.has(metric.measure) || pairs.length === 0 || pairs.some((pair) => pair.base * pair.head === 0)) return undefined;
   const quarter = Math.floor(pairs.length / 4);
@@ -168,10 +170,10 @@ function refutes(metric: Metric, rerun: readonly number[]): boolean {
  * tail is no news. If a suite uses a different amount of memory once prepared, that also shows in the prepared and retained memory of all
  * its benchmarks.
  */
-function isRepetition({ id, measure, verdict, question }: GateSubject, all: readonly GateSubject[]): boolean {
+function isRepetition({ id, experiment, measure, verdict, question }: TimedRow, all: readonly TimedRow[]): boolean {
   const suiteOf = (name: string) => name.split('/', 1)[0];
   const said = all.filter((other) => other.verdict === verdict);
-  if (measure === 'mean') return said.some((other) => id === `${other.id} mean`);
+  if (measure === 'mean') return said.some((other) => other.measure === 'time' && other.experiment === experiment);
   if (measure === 'tail') return said.some((other) => other.question?.figure === 'p50' && other.question.name === question?.name);
   const prepared = said.find((other) => other.measure === 'prepared' && suiteOf(other.id) === suiteOf(id));
   return (measure === 'prepared' || measure === 'retained') && prepared !== undefined && prepared.id !== id;
@@ -184,7 +186,7 @@ function isRepetition({ id, measure, verdict, question }: GateSubject, all: read
 function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,
-): Pick<GateSubject, 'verdict' | 'reason'> {
+): Pick<TimedRow, 'verdict' | 'reason'> {
   if (error !== undefined) return { verdict: idle ? 'same' : 'failed', reason: error };
   return concluded.verdict === 'undecided' && disturbed !== undefined ? { ...concluded, reason: disturbed } : concluded;
 }

@@ -37,6 +37,7 @@ import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 import { listFixedRoutes } from '../../result/routes/identify-route.ts';
+import { isMeasured } from '../../result/documents/rows.ts';
 
 interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
@@ -214,9 +215,9 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
  */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
-  return subjects.flatMap(({ id, unit, better, head, counted, measure }): TrendReading[] => {
+  return subjects.filter(isMeasured).flatMap(({ type, id, unit, better, head }): TrendReading[] => {
     // A gate lists failures and counts only if they changed, which makes no series.
-    if (head === undefined || unit === 'percent' || counted !== undefined || measure === 'cost' || measure === 'limit') return [];
+    if (head === undefined || unit === 'percent' || type === 'count' || type === 'cost' || type === 'limit') return [];
     return unit === 'instructions'
       ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
       : [{ metric: `${id} in gates`, ...(showId(id) !== id && { label: `${showId(id)} in gates` }), unit, better, value: head }];

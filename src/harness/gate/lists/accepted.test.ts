@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { renderGateMarkdown } from '../../report/formats/gate-markdown.ts';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
-import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/documents/gate.ts';
+import { type Gate, gateSchema } from '../../result/documents/gate.ts';
+import type { Acceptance, ComparedRow, TimedRow } from '../../result/documents/rows.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, readAccepted } from './accepted.ts';
 import { concludeGate } from '../gate-verdict.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
+import { sampleRow } from '../../report/text/testing/sample-gate.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -18,19 +20,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const ENTRY: Acceptance = { benchmark: 'a/b', ratio: 1.2, reason: 'checksums', commit: '0123456' };
 
-function slower(ratio: number, interval: [number, number], more: Partial<GateSubject> = {}): GateSubject {
+function slower(ratio: number, interval: [number, number], { id = 'a/b', ...more }: Partial<TimedRow> = {}): TimedRow {
   const first = { rounds: [0.1], judged: 10, ratio, interval, confidence: 0.99, pSlower: 0.001, pFaster: 1 };
-  return {
-    kind: 'microbenchmark',
-    id: 'a/b',
-    measure: 'time',
-    unit: 'ns',
-    better: 'lower',
-    verdict: 'slower',
-    first,
-    seconds: 8,
-    ...more,
-  };
+  return sampleRow(id, 'slower', ratio, { base: undefined, head: undefined, first, ...more });
 }
 
 describe('the file', () => {
@@ -64,7 +56,7 @@ describe('the file', () => {
 });
 
 describe('a slowdown is accepted', () => {
-  const wordOf = (subject: GateSubject, ratio = ENTRY.ratio) => accept(subject, [{ ...ENTRY, ratio }]).verdict;
+  const wordOf = (subject: ComparedRow, ratio = ENTRY.ratio) => accept(subject, [{ ...ENTRY, ratio }]).verdict;
 
   test('up to its ratio, and the acceptance is told', () => {
     expect(accept(slower(1.15, [1.1, 1.2]), [ENTRY])).toMatchObject({ verdict: 'accepted', acceptance: ENTRY });
@@ -88,10 +80,10 @@ describe('a slowdown is accepted', () => {
   });
 });
 
-function gateOf(subjects: GateSubject[], more: Partial<Gate> = {}, strict = false): Gate {
+function gateOf(subjects: ComparedRow[], more: Partial<Gate> = {}, strict = false): Gate {
   const gate: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
-    schemaVersion: 2,
+    schemaVersion: 3,
     id: '20261128T000000Z-0123456-gate',
     status: 'complete',
     startedAt: '2026-11-28T00:00:00.000Z',
@@ -117,7 +109,7 @@ function gateOf(subjects: GateSubject[], more: Partial<Gate> = {}, strict = fals
 describe('the exit code', () => {
   const same = slower(1, [0.99, 1.01], { verdict: 'same' });
   const unsure = slower(1.04, [0.9, 1.2], { verdict: 'undecided', reason: 'fewer than 10 rounds' });
-  const harmless: GateSubject = { ...unsure, harmless: true };
+  const harmless: ComparedRow = { ...unsure, harmless: true };
   const broken = (side: 'base' | 'head') => ({ broken: [{ side, file: 'bench/x.ts', error: 'bench/x.ts cannot be loaded' }] });
   const more = {
     benchmark: 'a/b',

@@ -7,8 +7,15 @@ import { MIN_CHANGE } from '../../compare/rounds/gate-rule.ts';
 import { MIN_COUNTED_CHANGE } from '../../compare/figures/instructions.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { ResultError } from '../../result/storage/error.ts';
-import { type Acceptance, acceptanceSchema, type GateSubject, findRatioToAccept } from '../../result/documents/gate.ts';
-import { findRouteFigure, isNamedBy } from '../../result/routes/gate-names.ts';
+import {
+  type Acceptance,
+  acceptanceSchema,
+  type ComparedRow,
+  findRatioToAccept,
+  isMeasured,
+  type MeasuredRow,
+} from '../../result/documents/rows.ts';
+import { isNamedBy } from '../../result/routes/gate-names.ts';
 import { parsePattern } from './list-pattern.ts';
 
 const gapSchema = z.strictObject({
@@ -46,22 +53,26 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
  * (0.5 % for instruction counts), because no two runs agree exactly. The confidence interval is ignored; otherwise noisier
  * measurements would pass more easily.
  */
-export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
-  const { verdict, better } = subject;
+export function accept<Row extends ComparedRow>(subject: Row, acceptances: readonly Acceptance[]): Row {
+  if (!isMeasured(subject) || !hasRisen(subject)) return subject;
+  const { better } = subject;
   const measured = findRatioToAccept(subject);
-  const hasRisen =
-    verdict === 'slower' ||
-    (verdict === 'undecided' && (subject.counted ?? subject.cost ?? subject.plan) !== undefined && subject.notRequired !== true);
-  if (!hasRisen || measured === undefined) return subject;
+  if (measured === undefined) return subject;
   const slowdown = slowdownOf(measured, better);
-  const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
+  const margin = subject.type === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   // One change often raises a cost in every account, so an entry for costs may have wildcards.
   const isNamed = (entry: string): boolean =>
-    isNamedBy(entry, subject) || (subject.cost !== undefined && entry.includes(': ') && parsePattern(entry).matches(subject.id));
+    isNamedBy(entry, subject) || (subject.type === 'cost' && entry.includes(': ') && parsePattern(entry).matches(subject.id));
   const acceptance =
     acceptances.find(({ benchmark, ratio }) => isNamed(benchmark) && slowdown <= slowdownOf(ratio, better) + margin) ??
     acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
+}
+
+/** An undecided row without rounds is listed only if it has risen, so an entry can accept it too. */
+function hasRisen({ type, verdict, notRequired }: MeasuredRow): boolean {
+  if (verdict !== 'undecided') return verdict === 'slower';
+  return (type === 'count' || type === 'cost' || type === 'plan') && notRequired !== true;
 }
 
 /** Marks the rise of a benchmark's count as accepted, if an entry such as 'raft/append bytes' allows it. */
@@ -79,20 +90,21 @@ export function acceptCount(compared: CountComparison, acceptances: readonly Acc
  * Returns ln of the slowdown that an entry for a whole scenario, such as 'shop p50', allows the times of its requests and its CPU
  * time. Those are parts of the accepted slowdown, and need no entries of their own. -Infinity if the entry does not apply.
  */
-function allowedByScenario({ benchmark, ratio }: Acceptance, { kind, id, measure, question }: GateSubject): number {
+function allowedByScenario({ benchmark, ratio }: Acceptance, row: MeasuredRow): number {
+  const { kind, experiment, measure, question } = row;
   const [, scenario, figure] = /^(\S+) (p\d+|throughput)$/.exec(benchmark) ?? [];
   const isPart =
     question?.topic === 'threshold' ||
     measure === 'cpu' ||
     measure === 'tail' ||
-    (measure === 'time' && findRouteFigure({ id, question })?.figure === 'p50');
-  if (kind !== 'scenario' || scenario === undefined || !id.startsWith(`${scenario} `) || !isPart) return -Infinity;
+    (measure === 'time' && row.load !== undefined && row.figure === 'p50');
+  if (kind !== 'scenario' || experiment !== scenario || !isPart) return -Infinity;
   return slowdownOf(ratio, figure === 'throughput' ? 'higher' : 'lower');
 }
 
 /**
  * Returns the natural logarithm of the slowdown. It is above 0 if HEAD is worse, whichever direction is better for the metric.
  */
-function slowdownOf(ratio: number, better: GateSubject['better']): number {
+function slowdownOf(ratio: number, better: MeasuredRow['better']): number {
   return better === 'lower' ? Math.log(ratio) : -Math.log(ratio);
 }

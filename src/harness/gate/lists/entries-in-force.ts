@@ -6,7 +6,7 @@ import { join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../runtime/clock.ts';
 import { isWithin, realPath } from '../../../runtime/real-path.ts';
-import type { Acceptance } from '../../result/documents/gate.ts';
+import type { Acceptance } from '../../result/documents/rows.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
 import { BASE_GAP } from '../trees/base-entry.ts';

@@ -1,6 +1,6 @@
 // Makes the ids that accepted.json and thresholds.json list.
 
-import type { Acceptance } from '../../result/documents/gate.ts';
+import type { Acceptance } from '../../result/documents/rows.ts';
 import type { Threshold } from './thresholds.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { GatedRoute } from '../../result/parts/routes.ts';

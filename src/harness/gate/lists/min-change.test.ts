@@ -17,7 +17,9 @@ test.for([
   [{ verdict: 'undecided', first: wide }, {}],
   [{ verdict: 'undecided', first: { ...narrow, confidence: 0.84 } }, {}],
   [{ verdict: 'undecided', first: { confidence: 1 } }, {}],
-  [{ verdict: 'undecided', counted: {}, first: { ratio: 1.9 } }, BELOW],
+  [{ type: 'count', verdict: 'undecided', ratio: 1.9 }, BELOW],
+  [{ type: 'cost', verdict: 'undecided', ratio: 1.9 }, {}],
+  [{ type: 'cost', ratio: 1.9 }, BELOW],
   [
     { first: wide, rerun: narrow },
     { verdict: 'same', reason: `its rerun shows that it is ${BELOW.reason}` },
@@ -27,7 +29,7 @@ test.for([
     { verdict: 'undecided', reason: `it got worse, but its rounds vary too much to show that this is ${BELOW.reason}` },
   ],
 ])('only a doubling counts, for %j', ([more, change]) => {
-  const subject = { verdict: 'slower', better: 'lower', ...more };
+  const subject = { type: 'timed', verdict: 'slower', better: 'lower', ...more };
   expect(ignoreSmallChanges({ subjects: [subject], counts: [] }, 1)).toEqual({
     subjects: [{ ...subject, ...change }],
     counts: [],

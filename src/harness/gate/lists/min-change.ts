@@ -3,7 +3,8 @@
 import { formatPercent } from '../../../runtime/numbers.ts';
 import { HARMLESS } from '../../compare/rounds/gate-rule.ts';
 import type { CountComparison } from '../../result/documents/comparison.ts';
-import type { Gate, GateRatios, GateSubject } from '../../result/documents/gate.ts';
+import type { Gate } from '../../result/documents/gate.ts';
+import { type ComparedRow, type GateRatios, isMeasured } from '../../result/documents/rows.ts';
 
 /** An interval of fewer than four rounds rules nothing out. */
 const MIN_CONFIDENCE = 0.85;
@@ -19,16 +20,20 @@ export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'count
 ): Result {
   if (share === undefined) return gate;
   const ignored = { verdict: 'same', reason: `below the --min-change of ${formatPercent(share)}` } as const;
-  const judge = (subject: GateSubject): GateSubject => {
-    const { verdict, measure, better, counted, first, rerun } = subject;
+  const judge = (subject: ComparedRow): ComparedRow => {
+    if (!isMeasured(subject)) return subject;
+    const { verdict, measure, better } = subject;
     if (measure === 'failures' || measure === 'plan' || (verdict !== 'slower' && verdict !== 'undecided')) return subject;
     const isBelow = (limit: number, ratio = NaN): boolean => (better === 'lower' ? ratio : 1 / ratio) < limit;
     const rulesOut = (limit: number, { interval, confidence = 0 }: Partial<GateRatios> = {}): boolean =>
       confidence >= MIN_CONFIDENCE && interval?.every((end) => isBelow(limit, end)) === true;
-    if (verdict === 'undecided' && counted === undefined)
-      return rulesOut(1 + share, first) ? { ...subject, ...ignored } : subject;
+    if (subject.type !== 'timed') {
+      const hasRisen = verdict === 'slower' || subject.type === 'count';
+      return hasRisen && isBelow(1 + share, subject.ratio) ? { ...subject, ...ignored } : subject;
+    }
+    const { first, rerun } = subject;
+    if (verdict === 'undecided') return rulesOut(1 + share, first) ? { ...subject, ...ignored } : subject;
     if (!isBelow(1 + share, first.ratio)) return subject;
-    // A count has no interval.
     if (first.interval?.every((end) => isBelow(1 + share, end)) !== false) return { ...subject, ...ignored };
     if (rulesOut(1 + share, rerun)) return { ...subject, ...ignored, reason: `its rerun shows that it is ${ignored.reason}` };
     const reason = `it got worse, but its rounds vary too much to show that this is ${ignored.reason}`;

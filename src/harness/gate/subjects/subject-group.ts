@@ -1,7 +1,8 @@
 // The interface between the gate and its three kinds of subject: benchmarks, commands and scenarios.
 
 import type { Random } from '../../../runtime/random.ts';
-import type { Gate, GateSubject } from '../../result/documents/gate.ts';
+import type { Gate } from '../../result/documents/gate.ts';
+import type { ComparedRow } from '../../result/documents/rows.ts';
 import type { Question } from '../../result/parts/questions.ts';
 import type { GateOptions } from '../gate-options.ts';
 import type { AcceptedGap } from '../lists/accepted.ts';
@@ -50,22 +51,22 @@ export interface SubjectGroup {
   /** The gate interleaves the rounds of all groups' experiments. */
   readonly experiments: readonly Experiment[];
   /** Subjects that need no measurement. */
-  readonly unaffected?: readonly GateSubject[];
+  readonly unaffected?: readonly ComparedRow[];
   /**
    * For the default budget: the assumed time of one round of all experiments, or the measured time of all their rounds. `spentMs`
    * is the part of the budget that `prepare` has used.
    */
   readonly cost: { readonly roundMs?: number; readonly totalMs?: number; readonly spentMs?: number };
   /** Judges what needs no rounds. An experiment that has the id of such a subject is not timed. */
-  count?(budgetMs: number): Promise<GateSubject[]>;
+  count?(budgetMs: number): Promise<ComparedRow[]>;
   /** Completes the subjects of `count` with what was too rare then. */
-  countRest?(counted: readonly GateSubject[], budgetMs: number): Promise<readonly GateSubject[]>;
+  countRest?(counted: readonly ComparedRow[], budgetMs: number): Promise<readonly ComparedRow[]>;
   /** Adds what only this kind knows, before accepted.json applies. Returns the subjects of other kinds unchanged. */
-  annotate?(subject: GateSubject): GateSubject;
+  annotate?(subject: ComparedRow): ComparedRow;
   /** Checks the suspicions that the rounds have not settled, and returns further subjects. */
-  confirm?(judged: readonly GateSubject[]): Promise<readonly GateSubject[]>;
+  confirm?(judged: readonly ComparedRow[]): Promise<readonly ComparedRow[]>;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */
-  explain?(subjects: readonly GateSubject[]): Promise<readonly GateSubject[]>;
+  explain?(subjects: readonly ComparedRow[]): Promise<readonly ComparedRow[]>;
   /** Returns the answers that belong to no subject. */
   answers?(): readonly Question[];
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */

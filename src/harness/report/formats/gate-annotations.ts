@@ -27,7 +27,8 @@ export function renderAnnotations(gate: Gate): string {
 function listPlaces(change: GateChange): (readonly [CodePlace | undefined, string])[] {
   const { causes = [], subject } = change;
   const describe = (shown: typeof causes): string => plainText(changeSentence({ ...change, causes: shown }));
-  return [...causes.map((cause) => [findPlace(cause), describe([cause])] as const), [subject.withData?.place, describe([])]];
+  const ofGrowth = subject.type === 'growth' ? subject.withData.place : undefined;
+  return [...causes.map((cause) => [findPlace(cause), describe([cause])] as const), [ofGrowth, describe([])]];
 }
 
 function findPlace({ name, code, issuedAt }: GateCause): CodePlace | undefined {

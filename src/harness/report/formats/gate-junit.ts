@@ -2,14 +2,13 @@
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { experimentOf } from '../../result/routes/parse-names.ts';
 import { gateFindings } from '../text/blocks/gate.ts';
 import { plainText } from '../text/layout/phrase.ts';
 import { causePhrase, type Change, changeSentence } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { gateChanges, WHOLE_LOAD } from '../text/gate/gate-changes.ts';
-import { judgeGate } from '../text/gate/gate-questions.ts';
 import { renderSuites, type Suite } from './junit.ts';
+import { gateHeadline } from '../text/gate/gate-format.ts';
 
 type Case = Suite['cases'][number];
 
@@ -19,11 +18,11 @@ export function renderGateJunit(gate: Gate): string {
   const whole: Case = {
     name: 'the gate passes',
     outcome: exit.code === EXIT.passed ? 'passed' : isFailure ? 'failure' : 'error',
-    lines: [judgeGate(gate).headline, ...gateFindings(gate).map(({ text }) => plainText(text))],
+    lines: [gateHeadline(gate), ...gateFindings(gate).map(({ text }) => plainText(text))],
   };
   // CI services follow a case by its name, so a total keeps the name of its scenario.
   const rows = gateChanges(gate)
-    .map((each) => (each.name === WHOLE_LOAD ? { ...each, name: experimentOf(each.subject) } : each))
+    .map((each) => (each.name === WHOLE_LOAD ? { ...each, name: each.subject.experiment } : each))
     .map((each) => toCase(each, exit.code === EXIT.invalid && each.blocking !== undefined));
   const suite: Suite = {
     name: 'gate',

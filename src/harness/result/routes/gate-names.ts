@@ -1,13 +1,13 @@
 // Prints the names of a gate's routes and figures.
 
 import { hidePathTokens } from '../../../runtime/path-tokens.ts';
-import type { GateSubject } from '../documents/gate.ts';
+import type { ComparedRow } from '../documents/rows.ts';
 import { nameQuestion, type PlannedQuestion } from '../parts/questions.ts';
 import type { GatedRoute } from '../parts/routes.ts';
 import { showFigure } from '../shown-names.ts';
-import { splitFigureId, splitId } from './parse-names.ts';
+import { splitId } from './parse-names.ts';
 
-type Identified = Pick<GateSubject, 'id' | 'question'>;
+type Identified = Pick<ComparedRow, 'id' | 'question'>;
 
 /** Returns an id such as 'shop buyers: GET /cart'. */
 export function printRouteId({ scenario, load, name }: GatedRoute): string {
@@ -21,12 +21,6 @@ export function isSameRoute(one: GatedRoute | undefined, other: GatedRoute): boo
 /** Returns the route or step that a question is about. */
 export function findAskedRoute({ topic, name, route }: PlannedQuestion): GatedRoute | undefined {
   return route ?? (topic === 'route' || topic === 'step' ? splitId(name) : undefined);
-}
-
-/** Returns the route, step or check of a scenario's row, and the figure. */
-export function findRouteFigure({ id, question }: Identified): (GatedRoute & { readonly figure: string }) | undefined {
-  if (question?.route !== undefined) return { ...question.route, figure: question.figure ?? '' };
-  return splitFigureId(idWithPath({ id, question }));
 }
 
 /** Returns the id of a gate's figure with the path of its route. The id of a fixed request's time has only its method. */

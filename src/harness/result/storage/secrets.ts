@@ -105,7 +105,7 @@ export function hasHiddenValues(args: readonly string[]): boolean {
 const QUOTING = new Set(
   `description doubt doubts error explanation failedTeardown invalid labels lastLines lateness lostBecause message missing note
   notes observations open problem reason reasons restartedBecause stack statusReason stoppedBecause telemetryGaps warnings
-  causes.name plan.routes counted.route diagnosis.summary`.split(/\s+/),
+  causes.name plan.routes counted.route subjects.part subjects.figure diagnosis.summary`.split(/\s+/),
 );
 
 /**

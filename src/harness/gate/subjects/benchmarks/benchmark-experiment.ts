@@ -12,6 +12,7 @@ import { meanOf } from '../../../../runtime/sum.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 import { StallWatch } from './stall-watch.ts';
+import { nameBenchmarkRow } from './benchmark-rows.ts';
 
 export interface BenchmarkExperimentOptions {
   readonly projects: Projects;
@@ -34,9 +35,10 @@ interface Figure extends Metric {
  */
 function figuresOf(id: string, leastChange: number | undefined): readonly Figure[] {
   const lower = { better: 'lower' } as const;
+  const name = (figure: string) => ({ id: nameBenchmarkRow(id, figure).id, label: { experiment: id, figure } });
   return [
     {
-      id,
+      ...name(''),
       measure: 'time',
       unit: 'ns',
       ...lower,
@@ -44,7 +46,7 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
       of: ({ samples }, side) => medianOf(samples[side]),
     },
     {
-      id: `${id} mean`,
+      ...name('mean'),
       measure: 'mean',
       unit: 'ns',
       ...lower,
@@ -52,7 +54,7 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
       of: ({ samples }, side) => meanOf(samples[side]),
     },
     {
-      id: `${id} allocated`,
+      ...name('allocated'),
       measure: 'allocated',
       unit: 'bytes',
       ...lower,
@@ -60,7 +62,7 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
       of: ({ memory }, side) => memory[side].allocatedBytes,
     },
     {
-      id: `${id} memory once prepared`,
+      ...name('memory once prepared'),
       measure: 'prepared',
       unit: 'bytes',
       ...lower,
@@ -68,7 +70,7 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
       of: ({ memory }, side) => memory[side].preparedBytes,
     },
     {
-      id: `${id} memory after the run`,
+      ...name('memory after the run'),
       measure: 'retained',
       unit: 'bytes',
       ...lower,

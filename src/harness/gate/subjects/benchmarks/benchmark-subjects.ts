@@ -2,7 +2,8 @@
 
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
-import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
+import type { ComparedRow, TimedRow } from '../../../result/documents/rows.ts';
 import { measureFreeCores } from '../../../run/plan/free-cores.ts';
 import { acceptCount } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
@@ -21,7 +22,7 @@ import { countSubjects } from './counted-subjects.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import { type BenchmarkPair, SIDES } from './paired-round.ts';
 import { compareSized } from './sized-subjects.ts';
-import { subjectWithoutRounds } from './subject-without-rounds.ts';
+import { nameBenchmarkRow, withoutValues } from './benchmark-rows.ts';
 import { AUTO, checkTimed, chooseTimed, isTimedBy } from './timed-selection.ts';
 
 /**
@@ -86,7 +87,7 @@ async function prepareBenchmarks(
     : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
-  const fails = (subject: GateSubject): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
+  const fails = (subject: ComparedRow): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
   const sized = await compareSized(
     affected.filter(({ isSized }) => isSized),
     { ...context, projects, thresholds, fails },
@@ -110,10 +111,10 @@ async function prepareBenchmarks(
   );
   return {
     experiments,
-    unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
+    unaffected: unaffected.map(({ id }) => ({ type: 'skipped', ...nameBenchmarkRow(id), verdict: 'skipped', unaffected: true })),
     cost: { roundMs: experiments.length * ROUND_MS, spentMs: effects.spentMs },
     count: async (budgetMs) => [
-      ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
+      ...counted.failures.map(({ id, reason }) => withoutValues(id, { verdict: 'failed', reason })),
       ...sized,
       ...(valgrind === undefined ? [] : await countSubjects(experiments, { ...context, budgetMs })),
     ],
@@ -148,9 +149,6 @@ function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolea
   return judged.some(({ verdict, accepted }) => verdict === 'more' && accepted === undefined);
 }
 
-/** The verdict is 'same', so that programs that read the verdicts of earlier versions need not know another one. */
-const UNAFFECTED = { verdict: 'same', unaffected: true } as const;
-
 /** From this share of vitest's wrappers around imports on, 'same' says too little about the benchmark's own code. */
 const DILUTING_SHARE = 0.2;
 
@@ -158,7 +156,8 @@ const DILUTING_SHARE = 0.2;
 const HIDING_SHARE = 0.5;
 
 /** Withholds the verdict 'same' if much of the time went to vitest, and not to the benchmark's code. */
-export function doubtIfDiluted(subject: GateSubject, importShare: number): GateSubject {
+export function doubtIfDiluted(subject: ComparedRow, importShare: number): ComparedRow {
+  if (subject.type === 'skipped') return subject;
   const { harmless, ...rest } = subject;
   if (importShare < DILUTING_SHARE || (subject.verdict !== 'same' && harmless !== true)) return subject;
   return {
@@ -175,33 +174,31 @@ const PROFILING_MS = 20_000;
 
 /** Profiles the benchmarks that got slower, to find the functions that take more time. */
 async function profileSlower(
-  judged: readonly GateSubject[],
+  judged: readonly ComparedRow[],
   benchmarks: readonly BenchmarkExperiment[],
   { clock, signal: interruption, random, cores, profile: isAskedFor, profiles, onStep }: GateContext,
-): Promise<GateSubject[]> {
+): Promise<ComparedRow[]> {
   using deadline = makeDeadline(clock, isAskedFor ? Infinity : PROFILING_MS, interruption);
   const { signal } = deadline;
   const surroundings = { clock, signal, random, core: cores[0] };
-  const subjects: GateSubject[] = [];
   const slower = judged
+    .filter((row) => row.type === 'timed')
     .filter(({ kind, verdict, measure }) => kind === 'microbenchmark' && verdict === 'slower' && measure === 'time')
     .slice(0, isAskedFor ? undefined : MAX_PROFILED);
-  for (const subject of judged) {
-    const benchmark = slower.includes(subject) && benchmarks.find(({ id }) => id === subject.id);
-    if (!benchmark || signal.aborted) {
-      subjects.push(subject);
-      continue;
-    }
+  const profiled = new Map<ComparedRow, TimedRow>();
+  for (const subject of slower) {
+    const benchmark = benchmarks.find(({ id }) => id === subject.id);
+    if (benchmark === undefined || signal.aborted) continue;
     onStep(`profiling ${subject.id}, ${slower.indexOf(subject) + 1} of ${slower.length}`);
     const taken = await benchmark
       .profile({ base: subject.base ?? 0, head: subject.head ?? 0 }, surroundings)
       .catch((error: unknown) => withoutProfile(error, signal));
-    subjects.push(taken === undefined ? subject : { ...subject, grown: [...taken.grown] });
+    if (taken !== undefined) profiled.set(subject, { ...subject, grown: [...taken.grown] });
     for (const side of SIDES)
       if (taken !== undefined && isAskedFor)
         profiles.set(`${subject.id.replace('/', '-')}-${side}.cpuprofile`, JSON.stringify(taken.profiles[side]));
   }
-  return subjects;
+  return judged.map((row) => profiled.get(row) ?? row);
 }
 
 /** Ignores a profiling failure or an abort, so that the benchmark keeps its verdict. Rethrows other errors. */

@@ -6,11 +6,12 @@ import { HARMLESS } from '../../../compare/rounds/gate-rule.ts';
 import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../compare/figures/instructions.ts';
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { ComparedRow, InstructionsRow } from '../../../result/documents/rows.ts';
 import type { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { ExperimentError, IdleError } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from './paired-round.ts';
 import type { PlayOptions } from '../../../compare/rounds/play-rounds.ts';
+import { nameBenchmarkRow, withoutValues } from './benchmark-rows.ts';
 
 export interface CountedSides extends Readonly<Record<Side, readonly number[]>> {
   readonly judgement: CountJudgement;
@@ -41,7 +42,7 @@ type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'o
  * Counts and judges each synchronous benchmark. A benchmark is 'undecided' if the budget ends or the gate is aborted before it
  * has been counted.
  */
-export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], options: Options): Promise<GateSubject[]> {
+export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], options: Options): Promise<ComparedRow[]> {
   const { clock, onProgress } = options;
   const startMs = clock.now();
   const over = new AbortController();
@@ -49,19 +50,16 @@ export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], 
   const signal = AbortSignal.any([options.signal, over.signal]);
   try {
     const subjects = await inLanes(benchmarks, Math.ceil(countingLanes() / SIDES.length), async (benchmark) => {
-      const fromMs = clock.now();
       const step = `counting ${benchmark.id}, ${benchmarks.indexOf(benchmark) + 1} of ${benchmarks.length}`;
-      if (!signal.aborted) onProgress({ step, elapsedMs: fromMs - startMs, remainingMs: undefined });
-      const found = await countBenchmark(benchmark, { ...options, signal }).catch((error: unknown): Found => {
+      if (!signal.aborted) onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
+      const row = await countBenchmark(benchmark, { ...options, signal }).catch((error: unknown) => {
         const by = options.signal.aborted ? 'the interruption' : 'the budget';
-        if (signal.aborted) return { verdict: 'undecided', reason: `cut short by ${by} before it was counted`, first: NOTHING };
+        if (signal.aborted)
+          return withoutValues(benchmark.id, { verdict: 'undecided', reason: `cut short by ${by} before it was counted` });
         if (!(error instanceof ExperimentError)) throw error;
-        return { verdict: error instanceof IdleError ? 'same' : 'failed', reason: error.message, first: NOTHING };
+        return withoutValues(benchmark.id, { verdict: error instanceof IdleError ? 'same' : 'failed', reason: error.message });
       });
-      if (found === undefined) return [];
-      const { id, kind, edited } = benchmark;
-      const what = { kind, id, measure: 'instructions', unit: 'instructions', better: 'lower' } as const;
-      return [{ ...what, ...found, ...(edited && { edited }), seconds: (clock.now() - fromMs) / 1_000 }];
+      return row === undefined ? [] : [{ ...row, ...(benchmark.edited && { edited: true as const }) }];
     });
     return subjects.flat();
   } finally {
@@ -69,18 +67,18 @@ export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], 
   }
 }
 
-type Found = Pick<GateSubject, 'verdict' | 'reason' | 'harmless' | 'base' | 'head' | 'first'>;
-
-const NOTHING: GateSubject['first'] = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
-
 const WORDS = { more: 'slower', fewer: 'faster', same: 'same', undecided: 'undecided' } as const;
 
 /**
  * Counts and judges one benchmark. Returns undefined if a side is asynchronous.
  * @throws ExperimentError, or the signal's reason
  */
-async function countBenchmark(benchmark: BenchmarkExperiment, { clock, signal, random }: Options): Promise<Found | undefined> {
+async function countBenchmark(
+  benchmark: BenchmarkExperiment,
+  { clock, signal, random }: Options,
+): Promise<InstructionsRow | undefined> {
   signal.throwIfAborted();
+  const startMs = clock.now();
   const sides = await benchmark.countable({ clock, signal, random, core: undefined });
   if (sides === undefined) return undefined;
   const { base, head, judgement } = await countSides(async (side, seed) => {
@@ -92,17 +90,18 @@ async function countBenchmark(benchmark: BenchmarkExperiment, { clock, signal, r
   }, benchmark.leastChange);
   const { verdict, ratios, change, reason } = judgement;
   return {
+    type: 'instructions',
+    ...nameBenchmarkRow(benchmark.id),
+    measure: 'instructions',
+    unit: 'instructions',
+    better: 'lower',
     verdict: WORDS[verdict],
     ...(reason !== undefined && { reason }),
     ...(verdict === 'undecided' && Math.max(...ratios) <= HARMLESS && { harmless: true }),
-    base: base[0],
-    head: head[0],
-    first: {
-      rounds: [...ratios],
-      judged: ratios.length,
-      ratio: Math.exp(change),
-      pSlower: verdict === 'more' ? 0 : 1,
-      pFaster: verdict === 'fewer' ? 0 : 1,
-    },
+    base: known(base[0], 'BASE was counted'),
+    head: known(head[0], 'HEAD was counted'),
+    rounds: [...ratios],
+    ratio: Math.exp(change),
+    seconds: (clock.now() - startMs) / 1_000,
   };
 }

@@ -3,7 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { SizedRow } from '../../../result/documents/rows.ts';
 import {
   findSizedRatio,
   listSizedFigures,
@@ -13,6 +13,7 @@ import {
 } from '../../../result/parts/sized-benchmarks.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import type { Side } from './paired-round.ts';
+import { nameBenchmarkRow } from './benchmark-rows.ts';
 
 export type SizedRound = Readonly<Record<Side, SizedResult>>;
 
@@ -29,7 +30,7 @@ const RULES = {
   memory: { measure: 'retained', factor: 1.5 },
   leak: { measure: 'leak', factor: 2 },
   stall: { measure: 'stall', factor: 2 },
-} as const satisfies Record<SizedFigure['name'], Pick<GateSubject, 'measure'> & { factor: number }>;
+} as const satisfies Record<SizedFigure['name'], Pick<SizedRow, 'measure'> & { factor: number }>;
 
 /**
  * The first round is short, and may be off in either direction. A rise gets another round from this power of its factor on. A gain
@@ -59,16 +60,16 @@ export function needsRound(id: string, rounds: readonly SizedRound[], thresholds
 }
 
 /** Returns the row of the CPU time, and those of the other figures that have changed. @param rounds at least one */
-export function judgeSized(id: string, rounds: readonly SizedRound[], thresholds: readonly Threshold[]): GateSubject[] {
+export function judgeSized(id: string, rounds: readonly SizedRound[], thresholds: readonly Threshold[]): SizedRow[] {
   const figures = judgeFigures(id, rounds, thresholds);
   const { sizes } = known(rounds[0], 'there is a round').head;
-  return figures.flatMap((figure): GateSubject | [] => {
+  return figures.flatMap((figure): SizedRow | [] => {
     const { name, unit, base, head, change } = figure;
     const verdict = rounds.length < MAX_SIZED_ROUNDS ? 'same' : chooseVerdict(figure, figures);
     if (verdict === 'same' && name !== 'CPU time') return [];
     return {
-      kind: 'microbenchmark',
-      id: `${id} ${name}`,
+      type: 'sized',
+      ...nameBenchmarkRow(id, name),
       measure: RULES[name].measure,
       unit,
       better: 'lower',
@@ -76,14 +77,8 @@ export function judgeSized(id: string, rounds: readonly SizedRound[], thresholds
       base,
       head,
       sizes,
-      first: {
-        rounds: [...figure.rounds],
-        judged: figure.rounds.length,
-        ratio: Math.exp(change),
-        pSlower: verdict === 'slower' ? 0 : 1,
-        pFaster: verdict === 'faster' ? 0 : 1,
-      },
-      seconds: 0,
+      rounds: [...figure.rounds],
+      ratio: Math.exp(change),
     };
   });
 }

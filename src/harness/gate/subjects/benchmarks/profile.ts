@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import { sum } from '../../../../runtime/sum.ts';
 import { findGrownFunctions } from '../../../compare/figures/grown-functions.ts';
-import type { GrownFunction } from '../../../result/documents/gate.ts';
+import type { GrownFunction } from '../../../result/documents/rows.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, Side } from './paired-round.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';

@@ -4,13 +4,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import { type ComparedRow, findRatio, isMeasured } from '../../../result/documents/rows.ts';
 import type { Threshold } from '../../lists/thresholds.ts';
 import type { CommonBenchmark } from './benchmarks.ts';
 import { askEach } from './file-outcomes.ts';
 import { judgeSized, needsRound, type SizedRound } from './judge-sized.ts';
 import type { Projects, Side } from './paired-round.ts';
-import { subjectWithoutRounds } from './subject-without-rounds.ts';
+import { withoutValues } from './benchmark-rows.ts';
 
 /** Time for the calls of one benchmark. Later rounds are longer, so that V8's compiler has done its work on both sides. */
 const FIRST_ROUND_MS = 100;
@@ -23,7 +23,7 @@ export interface SizedOptions extends Pick<Surroundings, 'clock' | 'signal'> {
   readonly projects: Projects;
   readonly thresholds: readonly Threshold[];
   /** Whether a row fails the gate, after the team's lists. */
-  readonly fails: (subject: GateSubject) => boolean;
+  readonly fails: (subject: ComparedRow) => boolean;
   readonly onStep: (step: string) => void;
 }
 
@@ -34,13 +34,17 @@ interface SizedSeries {
 }
 
 /** @throws the signal's reason */
-export async function compareSized(benchmarks: readonly CommonBenchmark[], options: SizedOptions): Promise<GateSubject[]> {
+export async function compareSized(benchmarks: readonly CommonBenchmark[], options: SizedOptions): Promise<ComparedRow[]> {
   const all = benchmarks.map((benchmark): SizedSeries => ({ benchmark, rounds: [] }));
   await playRound(all, FIRST_ROUND_MS, options);
   const isOpen = (series: SizedSeries): boolean =>
     series.error === undefined && hasSameSizes(series) && needsRound(series.benchmark.id, series.rounds, options.thresholds);
   const findWorst = (series: SizedSeries): number =>
-    Math.max(...describe(series, options).flatMap(({ first }) => first.ratio ?? []));
+    Math.max(
+      ...describe(series, options)
+        .filter(isMeasured)
+        .flatMap((row) => findRatio(row) ?? []),
+    );
   // The second round dismisses most of the noise, and shares its processes as the first does.
   await playRound(all.filter(isOpen), LATER_ROUND_MS, options);
   let confirmed = 0;
@@ -68,18 +72,18 @@ function hasSameSizes({ rounds }: SizedSeries): boolean {
   return rounds.every(({ base, head }) => isDeepStrictEqual(base.sizes, head.sizes));
 }
 
-function describe(series: SizedSeries, { thresholds }: SizedOptions): GateSubject[] {
+function describe(series: SizedSeries, { thresholds }: SizedOptions): ComparedRow[] {
   const { benchmark, rounds, error } = series;
   const { id, edited } = benchmark;
-  if (error !== undefined) return [subjectWithoutRounds(id, { verdict: 'failed', reason: error })];
+  if (error !== undefined) return [withoutValues(id, { verdict: 'failed', reason: error })];
   if (hasSameSizes(series)) return judgeSized(id, rounds, thresholds).map((each) => ({ ...each, ...(edited && { edited }) }));
   const { base, head } = known(rounds[0], 'a round has shown the sizes');
   const reason = `its sizes are ${base.sizes.join(' and ')} in BASE, but ${head.sizes.join(' and ')} in HEAD`;
   const remedy = "Measure HEAD's benchmarks on both commits with --suites head, or give the benchmark a new name.";
-  return [subjectWithoutRounds(id, { verdict: 'undecided', reason, remedy })];
+  return [withoutValues(id, { verdict: 'undecided', reason, remedy })];
 }
 
-function describeOvertaken({ benchmark }: SizedSeries): GateSubject {
+function describeOvertaken({ benchmark }: SizedSeries): ComparedRow {
   const reason = 'it seems to have changed too, but other regressions have ended the measuring';
-  return subjectWithoutRounds(benchmark.id, { verdict: 'undecided', reason, overtaken: true });
+  return withoutValues(benchmark.id, { verdict: 'undecided', reason, overtaken: true });
 }

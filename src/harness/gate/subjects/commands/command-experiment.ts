@@ -160,7 +160,7 @@ function missing(one: ReadonlyMap<string, Figure>, other: ReadonlyMap<string, Fi
 
 /** @param names the names by which thresholds.json may know the benchmark */
 function metricOf(
-  { id, label, unit, better, isMemory }: Figure,
+  { id, benchmark, label, unit, better, isMemory }: Figure,
   names: readonly string[],
   thresholds: readonly Threshold[],
 ): Metric {
@@ -168,7 +168,14 @@ function metricOf(
     ids.map((each) => leastChangeFor(each, thresholds)).find((each) => each !== undefined);
   const ofBenchmark = isMemory ? MIN_MEMORY_CHANGE : listedFor(names);
   const leastChange = Math.max(listedFor(names.map((name) => figureId(name, label))) ?? 0, ofBenchmark ?? 0);
-  return { id, unit, better, measure: isMemory ? 'allocated' : 'time', ...(leastChange > 0 && { leastChange }) };
+  return {
+    id,
+    label: { experiment: benchmark, figure: label },
+    unit,
+    better,
+    measure: isMemory ? 'allocated' : 'time',
+    ...(leastChange > 0 && { leastChange }),
+  };
 }
 
 function experimentOf(name: string, metrics: readonly Metric[], run: (side: Side) => Promise<Selected>): Experiment {

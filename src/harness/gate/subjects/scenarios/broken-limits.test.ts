@@ -19,9 +19,7 @@ const BROKEN = [
 ];
 
 test('a threshold that BASE keeps and HEAD breaks in every round is a regression', () => {
-  expect(judge(BROKEN)).toMatchObject([
-    { id: 'store write_gap max<1000', verdict: 'slower', base: 50, head: 1_200, first: { ratio: 24 } },
-  ]);
+  expect(judge(BROKEN)).toMatchObject([{ id: 'store write_gap max<1000', verdict: 'slower', base: 50, head: 1_200, ratio: 24 }]);
 });
 
 test.each([

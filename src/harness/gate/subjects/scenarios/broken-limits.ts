@@ -1,14 +1,14 @@
 // Finds the thresholds that BASE keeps and HEAD breaks in every round. A limit was written for another machine, but one that BASE
 // keeps on this machine is valid here too.
 
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { LimitRow } from '../../../result/documents/rows.ts';
 import { isAboutFailures } from '../../../result/evidence.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { observedText } from '../../../report/text/verdict/threshold-table.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { makeId } from '../../lists/listed-ids.ts';
-import { COUNT } from './counts/judge-route.ts';
+import { nameScenarioRow } from './scenario-rows.ts';
 
 type Judged = ScenarioResult['thresholds'][number];
 
@@ -45,8 +45,8 @@ export class BrokenLimits {
     }
   }
 
-  get subjects(): GateSubject[] {
-    return [...this.#courses].flatMap(([name, course]) => (isBroken(course) ? toSubject(name, course) : []));
+  get subjects(): LimitRow[] {
+    return [...this.#courses].flatMap(([name, course]) => (isBroken(course) ? toSubject(this.#scenario, name, course) : []));
   }
 }
 
@@ -54,7 +54,7 @@ function isBroken({ base, head }: Course): boolean {
   return base.length >= MIN_ROUNDS && base.every(({ passed }) => passed) && head.every(({ passed }) => !passed);
 }
 
-function toSubject(name: string, course: Course): GateSubject[] {
+function toSubject(scenario: string, name: string, course: Course): LimitRow[] {
   const [kept] = course.base;
   const [broken] = course.head;
   if (kept === undefined || broken === undefined) return [];
@@ -62,20 +62,21 @@ function toSubject(name: string, course: Course): GateSubject[] {
   const base = Math.max(0, medianObserved(course.base));
   const head = Math.max(0, medianObserved(course.head));
   const shown = { base: observedText({ ...kept, observed: base }), head: observedText({ ...broken, observed: head }) };
+  const label = { experiment: makeId(scenario), part: makeId(kept.metric), figure: kept.threshold };
   return [
     {
-      ...COUNT,
-      id: name,
-      question: { topic: 'threshold', name },
+      type: 'limit',
+      ...nameScenarioRow({ topic: 'threshold', name }, label),
       measure: 'limit',
+      unit: 'per operation',
       better: head > base ? 'lower' : 'higher',
       verdict: 'slower',
       reason: `BASE kept it, and HEAD broke it, in all ${plural(course.base.length, 'round')}`,
       base,
       head,
       // A change from or to 0 has no ratio, but accepted.json needs one.
-      first: { ...COUNT.first, ratio: (head || 1) / (base || 1) },
-      brokenLimit: { metric: makeId(kept.metric), threshold: kept.threshold, ...shown },
+      ratio: (head || 1) / (base || 1),
+      brokenLimit: { metric: label.part, threshold: kept.threshold, ...shown },
     },
   ];
 }

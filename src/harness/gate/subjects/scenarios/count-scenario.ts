@@ -2,7 +2,8 @@
 
 import { ExpectedError } from '../../../../runtime/exit-code.ts';
 import { capitalise } from '../../../report/text/layout/phrase.ts';
-import type { GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
+import type { GatedScenario } from '../../../result/documents/gate.ts';
+import type { JudgedRow } from '../../../result/documents/rows.ts';
 import { RouteTable } from '../../../result/routes/route-table.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { describeUnseenQueries } from '../../../survey/unseen-queries.ts';
@@ -13,7 +14,6 @@ import { mayLackBase, WITHOUT_BASE_ADVICE } from '../../trees/base-entry.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { GateContext } from '../subject-group.ts';
 import { answerUnseenQueries } from './counts/count-questions.ts';
-import { withoutCounts } from './counts/judge-counts.ts';
 import { chooseLoad, type ChosenLoad, readLoadOfBase } from './loads/choose-load.ts';
 import type { LoadContext } from './loads/count-load.ts';
 import { describeNewRoute } from './loads/new-routes.ts';
@@ -22,15 +22,16 @@ import { answerFirstRequests } from './scenario-questions.ts';
 import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
 import { checkHeadAlone, type UncomparedScenario } from './without-base.ts';
+import { withoutCounts } from './scenario-rows.ts';
 
 const NOT_COUNTABLE = 'checked workloads and private networks are counted only for a cluster: remove --counts-only';
 const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
 
 export interface CountedScenario {
   readonly experiment: ScenarioExperiment;
-  readonly changes?: readonly GateSubject[];
+  readonly changes?: readonly JudgedRow[];
   /** The rounds find these failures themselves, so the subjects are needed only without them. */
-  readonly losses: readonly GateSubject[];
+  readonly losses: readonly JudgedRow[];
   /** Whether the scenario has no request that can be counted by itself. `losses` then say so. */
   readonly isUncountable?: boolean;
   readonly routes?: Pick<GatedScenario, 'addedRoutes' | 'removedRoutes'>;

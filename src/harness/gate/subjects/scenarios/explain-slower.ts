@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { formatLatency } from '../../../../runtime/numbers.ts';
 import { describeCode } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import { type ComparedRow, findRatio, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
@@ -23,21 +23,20 @@ import { isSameRoute } from '../../../result/routes/gate-names.ts';
 export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder' | 'trees'>;
 
 /** Measures whose change a breakdown of the response time cannot explain. */
-const NOT_TIMES: ReadonlySet<GateSubject['measure']> = new Set(['failures', 'resident', 'leak', 'plan']);
+const NOT_TIMES: ReadonlySet<Measure> = new Set(['failures', 'resident', 'leak', 'plan']);
 
 /** Adds the causes to a scenario's slower subjects, and stops its systems. A failure changes no verdict. */
 export async function explainSlower(
-  subjects: readonly GateSubject[],
+  subjects: readonly ComparedRow[],
   scenario: ScenarioExperiment,
   context: ExplainContext,
-): Promise<GateSubject[]> {
+): Promise<ComparedRow[]> {
   const { signal, onStep } = context;
-  const isOwn = ({ id, question, singleRequests }: GateSubject): boolean =>
-    singleRequests === undefined
-      ? scenario.metrics.some((metric) => metric.id === id)
-      : question?.route?.scenario === makeId(scenario.id) || question?.name === scenario.id;
-  const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
-  const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
+  const slower = subjects
+    .filter((row) => row.type === 'timed' || row.type === 'requests')
+    .filter(({ kind, experiment }) => kind === 'scenario' && experiment === makeId(scenario.id))
+    .filter(({ verdict, measure }) => verdict === 'slower' && !NOT_TIMES.has(measure));
+  const found = new Map<ComparedRow | undefined, Pick<MeasuredRow, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
     if (slower.length === 0 || signal.aborted) return [];
     onStep(step);
@@ -50,21 +49,21 @@ export async function explainSlower(
     }
   };
 
-  const isAbout = ({ question, measure }: GateSubject, route: CountedRoute): boolean =>
+  const isAbout = ({ question, measure }: MeasuredRow, route: CountedRoute): boolean =>
     (measure === 'time' || measure === 'tail' || measure === 'cpu') &&
     isSameRoute(question?.route, askRoute(scenario.id, route).route);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));
-  const routeOf = (subject: GateSubject) => routes.find((route) => isAbout(subject, route));
+  const routeOf = (subject: MeasuredRow) => routes.find((route) => isAbout(subject, route));
   for (const subject of slower) {
     const route = routeOf(subject);
     const causes = route === undefined ? [] : findSlowerCalls(route);
     if (causes.length > 0) found.set(subject, { causes });
   }
-  const listUnexplained = (): GateSubject[] => slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
-  const isWorseCount = ({ counted, verdict }: GateSubject): boolean => counted !== undefined && verdict === 'slower';
-  const hasWorseCount = ({ question }: GateSubject): boolean =>
+  const listUnexplained = (): MeasuredRow[] => slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
+  const isWorseCount = ({ type, verdict }: ComparedRow): boolean => type === 'count' && verdict === 'slower';
+  const hasWorseCount = ({ question }: ComparedRow): boolean =>
     subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
   const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
   const isUnexplained = (route: CountedRoute): boolean => listUnexplained().some((each) => isAbout(each, route));
@@ -89,7 +88,7 @@ export async function explainSlower(
   }
   if (context.profile) {
     const functions = await search(`profiling ${scenario.id}`, () => compareProfiles(scenario, context));
-    const [worst = slower[0]] = unexplained.toSorted((a, b) => (b.first.ratio ?? 0) - (a.first.ratio ?? 0));
+    const [worst = slower[0]] = unexplained.toSorted((a, b) => (findRatio(b) ?? 0) - (findRatio(a) ?? 0));
     if (functions.length > 0 && (unexplained.length > 0 || compared.every(({ causes }) => causes.length === 0)))
       found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
   } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
 import { gateChanges } from '../../../report/text/gate/gate-changes.ts';
-import { judgeGate } from '../../../report/text/gate/gate-questions.ts';
 import { renderGate } from '../../../report/text/gate/gate-text.ts';
 import { gateSchema } from '../../../result/documents/gate.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
@@ -14,6 +13,7 @@ import { checkSide } from './round-verdict.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { BUSY, QUIET, simulateGate } from './testing/simulated-service.ts';
 import { askAbout } from '../../../verdict/gate-questions.ts';
+import { gateHeadline } from '../../../report/text/gate/gate-format.ts';
 
 const RARE = { requests: 0.5 };
 const ROUTE = 'shop web: r0 p50';
@@ -58,10 +58,10 @@ test('a route that the counts have seen is asked for, and a login is not', () =>
 test('the time of a fixed request is shown and listed with its path, and keeps its id', async () => {
   const metrics = new ScenarioMetrics('shop', [], [{ benchmark: 'GET /items p50', change: '50%' }]);
   metrics.expect([{ load: 'url1', name: 'GET /items', operation: 'GET' }]);
-  const [{ id, question, leastChange }] = metrics.metrics;
+  const [{ id, label, question, leastChange }] = metrics.metrics;
   expect([id, leastChange]).toEqual(['shop url1: GET p50', Math.log(1.5)]);
   const { gate } = await simulateGate({ seed: 1, head: { slowdown: 3 } });
-  const row = { ...gate.subjects.find((each) => each.id === ROUTE), id, question };
+  const row = { ...gate.subjects.find((each) => each.id === ROUTE), id, ...label, question };
   expect(gateChanges({ ...gate, subjects: [row] })).toMatchObject([{ name: 'GET /items', figure: 'p50' }]);
   for (const benchmark of [id, 'GET /items p50']) expect(accept(row, [{ benchmark, ratio: 4 }]).verdict).toBe('accepted');
 });
@@ -104,7 +104,7 @@ test.for([1, 2, 3])(
   async (seed) => {
     const head = (start: number) => ({ slowdown: start === 0 && seed === 3 ? 1.4 : 1 });
     const { gate } = await simulateGate({ seed, noise: BUSY, head });
-    const margin = Number(/^nothing got slower by more than (\d+)%$/.exec(judgeGate(gate).headline)?.[1]);
+    const margin = Number(/^nothing got slower by more than (\d+)%$/.exec(gateHeadline(gate))?.[1]);
     const rows = gateChanges(gate).filter(({ subject }) => subject.notRequired !== true);
     expect(rows.length).toBeGreaterThan(10);
     for (const { base, head, ratio, statistics } of rows) {

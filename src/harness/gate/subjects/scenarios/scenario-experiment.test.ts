@@ -6,7 +6,7 @@ import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { plainText } from '../../../report/text/layout/phrase.ts';
 import { growthPhrase } from '../../../report/text/comparison/growth-format.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { ComparedRow } from '../../../result/documents/rows.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
@@ -17,6 +17,7 @@ import { ExperimentError, DisturbedError, ViolationError } from '../../../compar
 import { explainSlower } from './explain-slower.ts';
 import { ScenarioExperiment } from './scenario-experiment.ts';
 import { SHOP } from './testing/simulated-service.ts';
+import { sampleRow } from '../../../report/text/testing/sample-gate.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -284,8 +285,8 @@ test('only a slower scenario gets a further round with traces, which says what g
     const kept = { kept: 0, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list: [], criticalPaths: [path] };
     return resultOf('paced', 10, { headline: [], traces: kept });
   });
-  const explained = (verdict: GateSubject['verdict']) =>
-    explainSlower([{ id: 'example p50', verdict } as GateSubject], experiment, {
+  const explained = (verdict: ComparedRow['verdict']) =>
+    explainSlower([sampleRow('example', verdict, 2, { kind: 'scenario', figure: 'p50' })], experiment, {
       trees: { base: { folder: 'base' }, head: { folder: 'head' } },
       ...surroundings(),
       folder,

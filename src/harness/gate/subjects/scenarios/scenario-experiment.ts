@@ -8,7 +8,8 @@ import { known } from '../../../../runtime/assert.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
-import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
+import type { GatedScenario } from '../../../result/documents/gate.ts';
+import { type Acceptance, type ComparedRow, findRatio, type GrowthRow, isMeasured } from '../../../result/documents/rows.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
@@ -184,8 +185,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   get isClearlyWorse(): boolean {
     const { acceptances = [], minChange = 0 } = this.#options;
     const changes = [this.#counts?.changes, this.#dataGrowth?.changes, this.#costs?.subjects, this.#limits.subjects];
-    const counts = changes.flatMap((each = []) => each).map((each) => accept(each, acceptances));
-    if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
+    const counts = changes.flatMap((each: readonly ComparedRow[] = []) => each).filter(isMeasured);
+    if (counts.some((row) => accept(row, acceptances).verdict === 'slower' && (findRatio(row) ?? 1) >= 1 + minChange))
+      return true;
     // If the slowdown may be accepted, the other figures decide the gate.
     return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
   }
@@ -202,7 +204,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       ...this.notes,
       ...this.#launcher.violations.notes,
     ];
-    const countedCosts = this.#costs?.subjects.filter(({ cost }) => cost !== undefined).length ?? 0;
+    const countedCosts = this.#costs?.subjects.filter(({ type }) => type === 'cost').length ?? 0;
     const counted = {
       name: this.id,
       ...(this.#dataGrowth && { dataGrowth: this.#dataGrowth.measured }),
@@ -262,12 +264,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /** Returns the thresholds that BASE has kept and HEAD has broken in every round. */
-  judgeLimits(): GateSubject[] {
+  judgeLimits(): ComparedRow[] {
     return this.#limits.subjects;
   }
 
   /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
-  async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
+  async compareDataGrowth(surroundings: Surroundings): Promise<readonly GrowthRow[]> {
     const { growth, thresholds = [] } = this.#options;
     if (growth === undefined || this.#failure !== undefined) return [];
     if (!this.hasRounds) await this.#sessions.stop();
@@ -287,10 +289,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Counts the timed routes that were too rare for the first counts. Resolves with `counted`, in which their rows are replaced. */
   async countRest(
-    counted: readonly GateSubject[],
+    counted: readonly ComparedRow[],
     budgetMs: number,
     surroundings: Surroundings,
-  ): Promise<readonly GateSubject[]> {
+  ): Promise<readonly ComparedRow[]> {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
     const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
@@ -303,14 +305,14 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /** Returns the counts that have changed by the spans of all rounds. */
-  judgeSpans(): GateSubject[] {
+  judgeSpans(): ComparedRow[] {
     return this.#spans.judge(this.id, this.#options.thresholds ?? []);
   }
 
   /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
-  async judgeRouteCpu(judged: readonly GateSubject[], given: Surroundings): Promise<GateSubject[]> {
+  async judgeRouteCpu(judged: readonly ComparedRow[], given: Surroundings): Promise<ComparedRow[]> {
     const { thresholds = [], minChangeMs = 0, onStep } = this.#options;
-    const isLarge = ({ base = 0, head = 0 }: Pick<GateSubject, 'base' | 'head'>): boolean => head - base >= minChangeMs;
+    const isLarge = ({ base, head }: Pair): boolean => head - base >= minChangeMs;
     const { routes = [], roughRoutes } = this.#plainCounts ?? {};
     const suspects = findCpuSuspects(this.id, routes, judged, thresholds, roughRoutes).filter(({ record }) => isLarge(record));
     if (!this.#comparesCpu || suspects.length === 0 || given.signal.aborted) return [];
@@ -535,7 +537,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   async #prepareRerun(): Promise<void> {
     if (!this.#hasTurns || this.isClearlyWorse) return;
-    const rows = this.#toConfirm.map((metric) => ({ ...metric, kind: 'scenario' as const }));
+    const rows = this.#toConfirm.map(({ label }) => ({ ...label, kind: 'scenario' as const }));
     const names = listNames(rows.map(makeLabeller(rows)));
     this.#options.onNote?.(`Restarting BASE and HEAD to confirm on fresh systems that ${names} got worse.`);
     await this.#sessions.stop();

@@ -49,10 +49,16 @@ test.for([
 });
 
 test('each kind of figure has its question', () => {
+  const label = { experiment: 'shop', load: 'web', part: 'GET /a', figure: 'p50' };
   expect(new ScenarioMetrics('shop', [plain(), median(0), threshold(0)], []).metrics).toEqual([
-    { id: 'shop x', question: { topic: 'scenario', name: 'shop', figure: 'x' }, ...TIME },
-    { id: 'shop web: GET /a p50', question: { ...ASKED, figure: 'p50' }, ...MEDIAN },
-    { id: 'shop t', question: { topic: 'threshold', name: 'shop t' }, ...MEDIAN },
+    {
+      id: 'shop x',
+      label: { experiment: 'shop', figure: 'x', isTotal: true },
+      question: { topic: 'scenario', name: 'shop', figure: 'x' },
+      ...TIME,
+    },
+    { id: 'shop web: GET /a p50', label, question: { ...ASKED, figure: 'p50' }, ...MEDIAN },
+    { id: 'shop t', label, question: { topic: 'threshold', name: 'shop t' }, ...MEDIAN },
   ]);
 });
 

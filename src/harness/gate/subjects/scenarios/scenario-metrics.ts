@@ -174,6 +174,7 @@ export class ScenarioMetrics {
     const isStricter = rule.minChangeBytes !== undefined && listed !== undefined && listed < (rule.leastChange ?? 0);
     const metric = {
       id,
+      label: { experiment: makeId(this.#scenario), ...(figure.label ?? { figure: name, isTotal: true as const }) },
       question,
       ...rule,
       ...(leastChange !== undefined && { leastChange }),

@@ -1,7 +1,7 @@
 // Scenarios as a kind of subject.
 
 import { sum } from '../../../../runtime/sum.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { ComparedRow, JudgedRow } from '../../../result/documents/rows.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
 import { isInShard } from '../../shard.ts';
@@ -29,7 +29,7 @@ export function assumedRoundMs({ totalDurationMs }: ValidScenario): number {
 }
 
 /** The costs of a cluster take the place of single requests that cannot be counted. */
-function listLosses({ losses, isUncountable }: CountedScenario, costs: ComparedCosts | undefined): readonly GateSubject[] {
+function listLosses({ losses, isUncountable }: CountedScenario, costs: ComparedCosts | undefined): readonly JudgedRow[] {
   if (costs === undefined || isUncountable !== true) return losses;
   const { failure } = costs;
   return failure === undefined ? [] : losses.map((each) => ({ ...each, reason: `no cost could be counted: ${failure}` }));
@@ -47,7 +47,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   };
   const compared: CountedScenario[] = [];
   const uncompared: UncomparedScenario[] = [];
-  const counted: GateSubject[] = [];
+  const counted: ComparedRow[] = [];
   const suites: GatedSuite[] = [];
   for (const scenario of scenarios) {
     if (factsOf(scenario.system).hasTests) {

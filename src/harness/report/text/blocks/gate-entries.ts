@@ -7,11 +7,11 @@ import { isBlocking } from '../../../verdict/questions.ts';
 import { byImportance } from '../comparison/change.ts';
 import { gateChanges } from '../gate/gate-changes.ts';
 import { roundRatio, suggestRatio } from '../gate/gate-format.ts';
-import { gateQuestions } from '../gate/gate-questions.ts';
 import { suggestEntryName, suggestGapName } from '../gate/route-names.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import { type Block, drawing, type Paragraph, paragraph } from '../layout/block.ts';
 import { phrase, quoteName } from '../layout/phrase.ts';
+import { isJudged, isMeasured } from '../../../result/documents/rows.ts';
 
 const MAX_ENTRIES = 10;
 const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link', 'threshold']);
@@ -51,7 +51,7 @@ function listAdvice(gate: Gate): EntryAdvice[] {
 
 function suggestForRegressions(gate: Gate): string[] {
   const ofRows = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
-    const ratio = suggestRatio(subject);
+    const ratio = isMeasured(subject) ? suggestRatio(subject) : undefined;
     if (direction !== 'worse' || ratio === undefined) return [];
     return { name: subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id, ratio };
   });
@@ -65,7 +65,8 @@ function suggestForRegressions(gate: Gate): string[] {
 
 /** Returns the entry for the first part of a service that could not be judged. */
 function suggestForGap(gate: Gate): string[] {
-  const open = gateQuestions(gate).find((each) => isBlocking(each) && ACCEPTABLE_TOPICS.has(each.topic));
-  if (open === undefined || gate.exit.code !== EXIT.invalid || gate.subjects.some(({ suspected }) => suspected)) return [];
+  const open = gate.questions.find((each) => isBlocking(each) && ACCEPTABLE_TOPICS.has(each.topic));
+  if (open === undefined || gate.exit.code !== EXIT.invalid || gate.subjects.filter(isJudged).some(({ suspected }) => suspected))
+    return [];
   return [`{ "benchmark": ${JSON.stringify(suggestGapName(gate, open))}, "unanswered": true, "reason": "…" }`];
 }

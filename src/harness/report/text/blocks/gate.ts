@@ -1,10 +1,11 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds, formatPercent, plural, namesInShort } from '../../../../runtime/numbers.ts';
+import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { digestLegend, findDigest } from './digest-legend.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
-import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
+import { type ComparedRow, isMeasured } from '../../../result/documents/rows.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import {
@@ -22,8 +23,16 @@ import { makeIdShortener } from '../gate/route-names.ts';
 import { describeGateCoverage } from '../gate/gate-coverage.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
-import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText, unaffectedTexts } from '../gate/gate-format.ts';
-import { gateQuestions, judgeGate } from '../gate/gate-questions.ts';
+import {
+  adviceText,
+  findMargin,
+  gateCounts,
+  gateHeadline,
+  injectionText,
+  methodText,
+  treeText,
+  unaffectedTexts,
+} from '../gate/gate-format.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
 import {
@@ -76,7 +85,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
 /** Whether a row says nothing in the terminal, such as a change that is too small to show in its rounded values. The page has it. */
 function isInvisible({ direction, base, head, isCost, subject, causes = [] }: GateChange): boolean {
   // A regression has ended the gate before the first round of this benchmark.
-  if (subject.overtaken === true && subject.kind !== 'scenario' && subject.first.rounds.length === 0) return true;
+  if (subject.overtaken === true && subject.kind !== 'scenario' && countRounds(subject) === 0) return true;
   // A cluster has dozens of costs.
   if (isCost === true && direction === 'none') return true;
   return direction === 'small' && base.text === head.text && causes.length === 0;
@@ -86,7 +95,11 @@ function isInvisible({ direction, base, head, isCost, subject, causes = [] }: Ga
 const MAX_HARDLY_SENT = 10;
 
 function listHardlySent(changes: readonly GateChange[]): GateChange[] {
-  return changes.filter(({ subject: { fewSamples, suspected, first } }) => fewSamples && !suspected && first.rounds.length <= 1);
+  return changes.filter(({ subject }) => subject.fewSamples && !subject.suspected && countRounds(subject) <= 1);
+}
+
+function countRounds(row: ComparedRow): number {
+  return row.type === 'timed' ? row.first.rounds.length : 0;
 }
 
 /** Returns the title of the folded rows, such as '2 same, 1 undecided, probably not slower by more than 20%'. */
@@ -101,8 +114,9 @@ function foldedText(changes: readonly GateChange[]): string {
 }
 
 /** Lists the functions whose time grew in the CPU profiles of the benchmarks and scenarios that became slower. */
-function grownFunctionsTable(subjects: readonly GateSubject[]): Table {
-  const rows = subjects.flatMap(({ id, grown = [] }): Row['cells'][] => {
+function grownFunctionsTable(subjects: readonly ComparedRow[]): Table {
+  const timed = subjects.filter((row) => row.type === 'timed');
+  const rows = timed.flatMap(({ id, grown = [] }): Row['cells'][] => {
     const functions = grown.map(({ name, base, head }) => [
       phrase`  ${quote(name)}`,
       formatNanoseconds(base),
@@ -188,7 +202,7 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {
-  const open = gateQuestions(gate).filter((each) => each.answer === 'not answered');
+  const open = gate.questions.filter((each) => each.answer === 'not answered');
   return [...Map.groupBy(open, ({ accepted }) => accepted)].flatMap(([reason, all]) =>
     reason === undefined ? [] : `${listNames(all.map(nameQuestion).map(makeIdShortener(gate)))}: ${reason}`,
   );
@@ -205,7 +219,10 @@ export function gateAdvice(gate: Gate, changes: readonly GateChange[]): string {
 
 /** Returns the reasons, causes and warnings that no row shows. */
 export function gateFindings(gate: Gate): Item[] {
-  const growth = gate.subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
+  const growth = gate.subjects
+    .filter(isMeasured)
+    .flatMap((each) => each.growth ?? [])
+    .map(growthPhrase);
   return [
     ...[...reasonsBeyondRows(gate).map(makeIdShortener(gate)).map(quote), ...growth].map((text) => ({ text })),
     ...(gate.warnings ?? []).map((text): Item => ({ text: quote(text), marker: '!', tone: 'doubtful' })),
@@ -297,9 +314,7 @@ function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
 
 /** One change often raises dozens of counts, which their table has listed already. */
 function summariseRisenCounts(gate: Gate): Item[] {
-  const risen = gateQuestions(gate)
-    .filter(isBlocking)
-    .filter(({ topic }) => topic === COUNT_TOPIC);
+  const risen = gate.questions.filter(isBlocking).filter(({ topic }) => topic === COUNT_TOPIC);
   if (risen.length <= 1) return risen.map(({ reason }) => ({ text: reason }));
   return [{ text: `${risen.length} counts rose. They are marked 'more' in the table of counts above.` }];
 }
@@ -316,7 +331,7 @@ function whyUnused(listed: string, { subjects, counts }: Gate): string {
   const id = subjects.find((each) => isNamedBy(listed, each))?.id ?? listed;
   // A mean or a memory metric is listed only if it seems to have changed. Otherwise its benchmark's verdict stands for it.
   const { verdict } = subjects.find((each) => each.id === id) ?? subjects.find((each) => id.startsWith(`${each.id} `)) ?? {};
-  if (verdict === 'same' || verdict === 'faster') return 'is not slower: it can be removed';
+  if (verdict === 'same' || verdict === 'faster' || verdict === 'skipped') return 'is not slower: it can be removed';
   if (verdict === 'slower' && subjects.some((each) => each.id === id)) return 'is slower than its entry allows';
   if (verdict === 'accepted' && subjects.some((each) => each.id === id)) return 'is accepted by another entry';
   const rest = listed.slice(listed.indexOf(' ') + 1);
@@ -356,7 +371,7 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
 
 export function gateOutcome(gate: Gate): Outcome {
   const { code } = gate.exit;
-  const common = { kind: 'outcome', words: judgeGate(gate).headline, exitCode: code } as const;
+  const common = { kind: 'outcome', words: gateHeadline(gate), exitCode: code } as const;
   if (code === EXIT.passed) return { ...common, symbol: '✓', tone: 'good', emoji: '✅' };
   return { ...common, symbol: '✗', tone: 'bad', emoji: code === EXIT.invalid ? '❔' : '❌' };
 }

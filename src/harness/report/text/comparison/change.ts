@@ -8,7 +8,7 @@ import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import { placeOf } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
-import type { RouteCount } from '../../../result/documents/gate.ts';
+import type { RouteCount } from '../../../result/documents/rows.ts';
 import { formatCost } from '../../../result/parts/costs.ts';
 import { showFigure } from '../../../result/shown-names.ts';
 import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, unnamedColumn } from '../layout/block.ts';

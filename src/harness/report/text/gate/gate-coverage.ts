@@ -4,12 +4,11 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
-import { gateQuestions } from './gate-questions.ts';
 import { askAbout } from '../../../verdict/gate-questions.ts';
 import { makeIdShortener } from './route-names.ts';
 
 export function describeGateCoverage(gate: Gate): string {
-  const all = gateQuestions(gate);
+  const all = gate.questions;
   const hasRegression = gate.exit.code === EXIT.regression;
   // The routes stand for the only scenario, unless a gap in its own figures matters to the exit code.
   const omitsScenario =

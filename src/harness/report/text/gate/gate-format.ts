@@ -5,28 +5,35 @@ import { quantileOf } from '../../../../runtime/intervals.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import type { Gate, GatedScenario } from '../../../result/documents/gate.ts';
 import {
-  type Gate,
-  GATE_WORDS,
-  type GatedScenario,
-  type GateRatios,
-  type GateSubject,
-  shownValues,
+  type ClusterCostRow,
+  type ComparedRow,
   findRatioToAccept,
-} from '../../../result/documents/gate.ts';
-import { experimentOf } from '../../../result/routes/parse-names.ts';
-import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
+  type GateRatios,
+  isJudged,
+  isMeasured,
+  type JudgedRow,
+  type Measure,
+  type MeasuredRow,
+  ROW_VERDICTS,
+  shownValues,
+  type TimedRow,
+} from '../../../result/documents/rows.ts';
+import { changeText, SMALL_CHANGE } from '../comparison/change.ts';
+import { judgeGateAnswers } from '../../../verdict/gate-questions.ts';
+import { wordText } from '../comparison/row-words.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
 const MIN_CONFIDENCE = 0.85;
 
 /** Formats a confidence interval, such as '+3.1% to +7.4%'. */
-export function intervalText({ interval, confidence = 0 }: GateSubject['first']): string {
+export function intervalText({ interval, confidence = 0 }: GateRatios): string {
   return interval === undefined || confidence < MIN_CONFIDENCE ? '–' : `${changeText(interval[0])} to ${changeText(interval[1])}`;
 }
 
 /** Returns the reason for a verdict, and a warning if the benchmark itself was edited. */
-export function remarkText(subject: GateSubject): string | undefined {
+export function remarkText(subject: JudgedRow): string | undefined {
   const { reason, edited, verdict } = subject;
   const ofSource = edited === true && verdict !== 'same' ? 'the benchmark itself was edited' : undefined;
   const tendency = verdict === 'undecided' ? describeTendency(subject) : undefined;
@@ -37,16 +44,20 @@ export function remarkText(subject: GateSubject): string | undefined {
 const LOOKS_FASTER = 0.9;
 
 /** Says what the rounds of an undecided row do show. */
-function describeTendency(subject: GateSubject): string | undefined {
+function describeTendency(subject: JudgedRow): string | undefined {
   if (subject.suspected === true) return 'probably worse';
-  if (subject.harmless !== true || subject.measure !== 'time') return undefined;
+  if (subject.harmless !== true || !isTime(subject)) return undefined;
   return findWorstSlowdown(subject) < LOOKS_FASTER
     ? 'not slower, but too few rounds to call it faster'
     : `probably not slower by more than ${formatPercent(findMargin([subject]))}`;
 }
 
+function isTime(row: ComparedRow): row is TimedRow {
+  return row.type === 'timed' && row.measure === 'time';
+}
+
 /** Returns the worse end of a row's interval, as a ratio that is above 1 if HEAD is slower. */
-function findWorstSlowdown(subject: GateSubject): number {
+function findWorstSlowdown(subject: TimedRow): number {
   const [low, high] = shownRounds(subject).interval ?? [1, 1];
   return subject.better === 'lower' ? high : 1 / low;
 }
@@ -57,52 +68,13 @@ export function treeText({ ref, commit, dirty }: Gate['base']): string {
   return ref !== undefined && commit.startsWith(ref) ? short : `${ref ?? 'the working tree'} (${short})`;
 }
 
-/** The words for 'slower' and 'faster' where a measure is no time. */
-const CHANGE_WORDS: Partial<Record<GateSubject['measure'], readonly [worse: string, better: string]>> = {
-  failures: ['more failures', 'fewer failures'],
-  cpu: ['more CPU time', 'less CPU time'],
-  growth: ['more growth', 'less growth'],
-  stall: ['longer stall', 'shorter stall'],
-  calls: ['more calls', 'fewer calls'],
-  traffic: ['more traffic', 'less traffic'],
-  cost: ['higher cost', 'lower cost'],
-  limit: ['broken threshold', 'kept threshold'],
-};
-
-/** Returns the verdict, worded for its measure, such as 'more memory' or 'fewer calls'. */
-export function wordText({
-  verdict,
-  unit,
-  measure,
-  unaffected,
-  counted,
-  plan,
-  base = 0,
-  head = 0,
-}: Pick<GateSubject, 'base' | 'head' | 'verdict' | 'unit' | 'measure' | 'unaffected' | 'counted' | 'plan'>): string {
-  if (unaffected === true) return 'not affected';
-  if (plan !== undefined && verdict === 'slower') return `lost ${plan.lost}`;
-  if (counted !== undefined) {
-    const words = QUANTITY_WORDS[counted.quantity];
-    if (verdict === 'same') return head < base ? words.better : SMALL_CHANGE;
-    return verdict === 'slower' ? words.worse : verdict === 'faster' ? words.better : verdict;
-  }
-  // The memory of a service is listed only if it changed.
-  if (measure === 'resident' && verdict === 'same') return SMALL_CHANGE;
-  const [worse, better] = CHANGE_WORDS[measure] ?? [];
-  if (worse !== undefined && better !== undefined) return verdict === 'slower' ? worse : verdict === 'faster' ? better : verdict;
-  if (unit === 'instructions') return verdict === 'slower' ? 'more work' : verdict === 'faster' ? 'less work' : verdict;
-  if (unit !== 'bytes' && measure !== 'allocated') return verdict;
-  return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
-}
-
 /** Returns the rounds that a row shows. A rerun that has refuted a slowdown replaces the first rounds. */
-export function shownRounds({ first, rerun, refuted }: GateSubject): GateRatios {
+export function shownRounds({ first, rerun, refuted }: TimedRow): GateRatios {
   return (refuted && rerun) ?? first;
 }
 
-function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
-  return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
+function bySeriousness(subjects: readonly ComparedRow[]): ComparedRow[] {
+  return subjects.toSorted((a, b) => ROW_VERDICTS.indexOf(a.verdict) - ROW_VERDICTS.indexOf(b.verdict));
 }
 
 /** Counts the gate's measurements by verdict, such as ['1 slower', '12 same']. */
@@ -110,7 +82,7 @@ export function gateCounts({ subjects }: Gate): string[] {
   return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => {
     if (word === SMALL_CHANGE) return `${plural(all.length, 'figure')} rose too little to fail the gate`;
     // '1 more queries' would read as the size of the change.
-    const isCount = all.some(({ counted, verdict }) => counted !== undefined && word !== verdict);
+    const isCount = all.some(({ type, verdict }) => type === 'count' && word !== verdict);
     return isCount ? `${word} in ${plural(all.length, 'route')}` : `${all.length} ${word}`;
   });
 }
@@ -119,11 +91,11 @@ export function gateCounts({ subjects }: Gate): string[] {
 const MIN_MARGIN = 0.2;
 
 /** Returns the share by which the undecided rows that pass may be slower. No interval of theirs reaches further. */
-export function findMargin(subjects: readonly GateSubject[]): number {
+export function findMargin(subjects: readonly ComparedRow[]): number {
   const margins = subjects
-    .filter(({ verdict, harmless }) => verdict === 'undecided' && harmless === true)
-    .map((subject) => {
-      const share = subject.measure !== 'time' ? 0 : findWorstSlowdown(subject) - 1;
+    .filter((row) => row.verdict === 'undecided' && row.harmless === true)
+    .map((row) => {
+      const share = isTime(row) ? findWorstSlowdown(row) - 1 : 0;
       return Math.max(MIN_MARGIN, Math.ceil(20 * share) / 20);
     });
   return Math.max(0, ...margins);
@@ -134,13 +106,17 @@ const NOT_COMPARED = {
   'without BASE': 'only HEAD was run, because BASE does not start',
 };
 
+export function gateHeadline(gate: Gate): string {
+  return judgeGateAnswers(gate, passedText(gate)).headline;
+}
+
 /** Returns the headline of a gate that passes. */
 export function passedText(gate: Omit<Gate, 'exit'>): string {
   const hasAccepted = gate.subjects.some(({ verdict }) => verdict === 'accepted') || gate.counts.some(({ accepted }) => accepted);
   const except = hasAccepted ? ', except for accepted changes' : '';
   if (
     gate.scenarios?.some(({ countsOnly }) => countsOnly) === true &&
-    gate.subjects.every(({ counted, withData, cost, plan }) => counted ?? withData ?? cost ?? plan)
+    gate.subjects.every((row) => isCounted(row) || row.type === 'growth')
   ) {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
     const costs = sum(gate.scenarios, ({ countedCosts = 0 }) => countedCosts);
@@ -153,12 +129,11 @@ export function passedText(gate: Omit<Gate, 'exit'>): string {
   const uncompared = new Set(gate.scenarios?.flatMap(({ notCompared }) => (notCompared ? NOT_COMPARED[notCompared] : [])));
   if (gate.subjects.length === 0 && uncompared.size > 0) return `nothing to compare: ${[...uncompared].join('; ')}`;
   const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
-  if (gate.counts.length > 0 && gate.subjects.every(({ unaffected }) => unaffected)) return `no count rose${except}${lost}`;
+  if (gate.counts.length > 0 && gate.subjects.every(isSkipped)) return `no count rose${except}${lost}`;
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
   if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
-  if (gate.subjects.every(({ unaffected }) => unaffected))
-    return `no ${gate.untimed ? 'timed ' : ''}benchmark is affected${lost}`;
-  const hasGaps = gate.untimed !== undefined || gate.questions?.some(({ answer }) => answer === 'not answered') === true;
+  if (gate.subjects.every(isSkipped)) return `no ${gate.untimed ? 'timed ' : ''}benchmark is affected${lost}`;
+  const hasGaps = gate.untimed !== undefined || gate.questions.some(({ answer }) => answer === 'not answered');
   const margin = Math.max(gate.minChange ?? 0, findMargin(gate.subjects));
   const bounds = [
     ...(margin > 0 ? [formatPercent(margin)] : []),
@@ -173,13 +148,20 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
   const words = [...new Set(worse.map(wordText))];
-  const ofCounts = new Set(worse.filter(({ counted, cost, plan }) => counted ?? cost ?? plan).map(wordText));
+  const ofCounts = new Set(worse.filter(isCounted).map(wordText));
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
-function isTimed({ measure, unaffected, counted, withData, singleRequests, sizes }: GateSubject): boolean {
-  const hasRounds = measure !== 'instructions' && measure !== 'cost' && measure !== 'limit' && measure !== 'plan';
-  return hasRounds && unaffected !== true && (sizes ?? counted ?? withData ?? singleRequests) === undefined;
+function isCounted({ type }: ComparedRow): boolean {
+  return type === 'count' || type === 'cost' || type === 'plan';
+}
+
+function isSkipped({ type }: ComparedRow): boolean {
+  return type === 'skipped';
+}
+
+function listTimed({ subjects }: Gate): TimedRow[] {
+  return subjects.filter((row) => row.type === 'timed');
 }
 
 const MINUTE_SECONDS = 60;
@@ -197,15 +179,15 @@ export function adviceText(gate: Gate): string | undefined {
   )
     return "--suites head measures HEAD's benchmarks on the code of BASE.";
   // Count a command's time once, because all its figures come from the same rounds.
-  const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : experimentOf(each));
-  const timed = subjects.filter((each) => isTimed(each) && (each.notRequired ?? each.overtaken) !== true);
+  const keyOf = (each: TimedRow) => (each.kind === 'command' ? each.seconds : each.experiment);
+  const timed = listTimed(gate).filter((each) => (each.notRequired ?? each.overtaken) !== true);
   // The figure with the fewest rounds comes last, and stands for its experiment.
   const byRounds = timed.toSorted((a, b) => b.first.rounds.length - a.first.rounds.length);
   const open = new Map(byRounds.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0 || gate.scenarios?.some(({ countsOnly }) => countsOnly) === true) return undefined;
-  if (subjects.some(({ measure, verdict }) => measure === 'failures' && verdict === 'slower'))
+  if (subjects.filter(isMeasured).some(({ measure, verdict }) => measure === 'failures' && verdict === 'slower'))
     return 'Fix the failures, and run the gate again to decide the rest.';
-  if (subjects.some(({ overtaken }) => overtaken))
+  if (subjects.filter(isJudged).some(({ overtaken }) => overtaken))
     return 'Fix or accept the regression, and run the gate again to decide the rest.';
   if (gate.scenarios !== undefined && exit.code !== 0 && exit.code !== 96) return undefined;
   const took = measuringMs(gate) / 1_000;
@@ -237,7 +219,7 @@ function measuringMs({ startedAt, finishedAt, setUpSeconds = 0 }: Gate): number 
 
 /** Names the benchmarks that are not affected. Several of one suite are counted, as in 'raft (12)'. */
 export function unaffectedTexts({ subjects }: Gate): string[] {
-  const ids = subjects.flatMap(({ id, unaffected }) => (unaffected === true ? [id] : []));
+  const ids = subjects.filter(isSkipped).map(({ id }) => id);
   const suites = Map.groupBy(ids, (id) => id.slice(0, id.indexOf('/')));
   return [...suites].flatMap(([suite, all]) => (all.length === 1 ? all : [`${suite} (${all.length})`]));
 }
@@ -246,8 +228,8 @@ export function unaffectedTexts({ subjects }: Gate): string[] {
 export function methodText(gate: Gate, isBrief = false): string {
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
   const isCountsOnly = gate.scenarios?.some(({ countsOnly }) => countsOnly) === true;
-  const timed = gate.subjects.filter((each) => isTimed(each) && !(isCountsOnly && each.kind === 'scenario'));
-  const has = (kind: GateSubject['kind']) => timed.some((each) => each.kind === kind);
+  const timed = listTimed(gate).filter(({ kind }) => !(isCountsOnly && kind === 'scenario'));
+  const has = (kind: ComparedRow['kind']) => timed.some((each) => each.kind === kind);
   return [
     ...(gate.counting === undefined
       ? []
@@ -255,7 +237,7 @@ export function methodText(gate: Gate, isBrief = false): string {
           `Instructions: counted by valgrind ${gate.counting.valgrind}, which ignores caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
         ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
-    ...(gate.subjects.some(({ sizes }) => sizes)
+    ...(gate.subjects.some(({ type }) => type === 'sized')
       ? ['Sized benchmarks: one round, and five if a figure seems to have changed by half.']
       : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
@@ -265,7 +247,7 @@ export function methodText(gate: Gate, isBrief = false): string {
     ...(timed.length === 0 || isBrief
       ? []
       : ['A round measures each commit once. Most verdicts need 10 to 30 rounds, and a rerun must confirm a slowdown.']),
-    ...(gate.subjects.some(({ unaffected }) => unaffected)
+    ...(gate.subjects.some(isSkipped)
       ? ['Not affected: runs no code, and reads no file, that differs between the commits. --all measures those too.']
       : []),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
@@ -280,7 +262,7 @@ function describeBudget(gate: Gate): string {
   return `${used} The ${formatDuration(gate.setUpSeconds * 1_000)} of set-up do not count against it.`;
 }
 
-const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
+const MEASURE_NAMES: Partial<Record<Measure, string>> = {
   time: 'times',
   failures: 'failures',
   cpu: 'CPU time',
@@ -341,17 +323,17 @@ export function injectionText({ injected }: Gate): string | undefined {
  * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result covers
  * the interval, the rerun, and the change that the row shows.
  */
-export function suggestRatio(subject: GateSubject): number | undefined {
-  const { first, rerun, better } = subject;
-  const judged = findRatioToAccept(subject);
+export function suggestRatio(row: MeasuredRow): number | undefined {
+  const judged = findRatioToAccept(row);
   if (judged === undefined) return undefined;
-  if (subject.cost !== undefined) return roundRatio(judged * findSpread(subject.cost.samples), 'up');
-  const ratios = [judged, ...(first.interval ?? []), rerun?.ratio ?? judged, shownValues(subject).ratio || judged];
-  return better === 'lower' ? roundRatio(Math.max(...ratios), 'up') : roundRatio(Math.min(...ratios), 'down');
+  if (row.type === 'cost') return roundRatio(judged * findSpread(row.cost.samples), 'up');
+  const ratios = [judged, shownValues(row).ratio || judged];
+  if (row.type === 'timed') ratios.push(...(row.first.interval ?? []), row.rerun?.ratio ?? judged);
+  return row.better === 'lower' ? roundRatio(Math.max(...ratios), 'up') : roundRatio(Math.min(...ratios), 'down');
 }
 
 /** Returns the factor by which the ratio of the next gate may exceed this one, from how far the samples lie from their medians. */
-function findSpread({ base, head }: NonNullable<GateSubject['cost']>['samples']): number {
+function findSpread({ base, head }: ClusterCostRow['cost']['samples']): number {
   const above = quantileOf(head, 0.9) / medianOf(head);
   const below = medianOf(base) / quantileOf(base, 0.1);
   return Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, (above || 1) * (below || 1)));

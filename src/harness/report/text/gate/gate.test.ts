@@ -1,11 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
+import type { ComparedRow, GateRatios } from '../../../result/documents/rows.ts';
 import { renderGateJunit } from '../../formats/gate-junit.ts';
 import { renderGatePage } from '../../page/gate-page.ts';
 import { renderGateMarkdown } from '../../formats/gate-markdown.ts';
 import { renderGate } from './gate-text.ts';
-import { sampleGate, sampleServiceGate } from '../testing/sample-gate.ts';
+import { sampleGate, sampleRow, sampleServiceGate, withQuestions } from '../testing/sample-gate.ts';
 
 const TERMINAL = { colour: false, width: 100, path: 'results/1/gate.json' };
 
@@ -22,7 +23,7 @@ test('Markdown has the verdict first, and folds away what did not change', async
 test('Markdown is marked as unchanged, and gives no advice, if a reviewer can ignore every subject', () => {
   const gate = sampleGate();
   const subjects = gate.subjects.filter(({ verdict, harmless }) => verdict === 'same' || harmless === true);
-  const quiet = { ...gate, subjects, counts: [], broken: [], exit: { code: 0, reasons: [] } };
+  const quiet = withQuestions({ ...gate, subjects, counts: [], broken: [], exit: { code: 0, reasons: [] } });
   expect(renderGateMarkdown(quiet)).toMatch(/^<!-- windtunnel: unchanged -->\n\n\*\*Windtunnel ✅ nothing got slower/);
   expect(renderGateMarkdown(quiet)).not.toContain('--budget');
   expect(renderGate(quiet, TERMINAL)).toContain('--budget');
@@ -32,7 +33,14 @@ test('Markdown is marked as unchanged, and gives no advice, if a reviewer can ig
 
 test('a gate that passes says how many benchmarks of BASE it could not compare', () => {
   const subjects = sampleGate().subjects.filter(({ verdict }) => verdict === 'same');
-  const gate = { ...sampleGate(), subjects, counts: [], added: ['a/new'], removed: ['a/old'], exit: { code: 0, reasons: [] } };
+  const gate = withQuestions({
+    ...sampleGate(),
+    subjects,
+    counts: [],
+    added: ['a/new'],
+    removed: ['a/old'],
+    exit: { code: 0, reasons: [] },
+  });
   expect(renderGate(gate, TERMINAL)).toMatch(/renamed\.json[^]*nothing got slower; 1 benchmark of BASE not compared/);
   expect(renderGate({ ...gate, removed: [] }, TERMINAL)).not.toMatch(/renamed\.json|of BASE not compared/);
 });
@@ -62,10 +70,11 @@ test.each([
 
 function tableOf(width: number, ...ids: string[]): string[] {
   const gate = sampleGate();
-  const same = gate.subjects.find(({ verdict }) => verdict === 'same') as GateSubject;
-  const subjects = ids.map((id): GateSubject => {
+  const same = gate.subjects.find(({ verdict }) => verdict === 'same') as ComparedRow;
+  const subjects = ids.map((id): ComparedRow => {
     const rate = { unit: 'per second', base: 2_858_805_000, head: 999_700, first: { ...same.first, ratio: 0.00035 } } as const;
-    return { ...same, kind: 'command', id, ...(id.endsWith('/s') && rate) };
+    const [experiment, figure = ''] = id.split(/ (?=B\/s$)/);
+    return { ...same, kind: 'command', id, experiment, figure, ...(figure && rate) };
   });
   const [, table = ''] = renderGate({ ...gate, subjects }, { ...TERMINAL, width }).split('\n\n');
   expect(Math.max(...table.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(width);
@@ -97,23 +106,23 @@ test('a name that does not fit has a line of its own', () => {
 
 test('a gate of a service names the kind of each change, what it compared, and what had too few samples', () => {
   const first = { rounds: [1], judged: 4, ratio: 3, pSlower: 0, pFaster: 1 };
-  const common = { kind: 'scenario', better: 'lower', verdict: 'slower', first, seconds: 9 } as const;
-  const rare = { ...common, id: 'shop web: b p50', measure: 'time', unit: 'ms', verdict: 'undecided', fewSamples: true } as const;
-  const gate: Gate = {
+  const row = (verdict, more) => sampleRow('shop', verdict, 3, { kind: 'scenario', first, ...more });
+  const rare = row('undecided', { load: 'web', part: 'b', figure: 'p50', unit: 'ms', fewSamples: true });
+  const gate = withQuestions({
     ...sampleGate(),
     scenarios: [{ name: 'shop', restartedBecause: 'it has faults', measures: ['time', 'calls'] }],
     subjects: [
-      { ...common, id: 'shop web: a failures', measure: 'failures', unit: 'percent', base: 0, head: 12.5 },
-      { ...common, id: 'shop api: GET /a statements', measure: 'calls', unit: 'per operation', base: 2, head: 6.333 },
+      row('slower', { load: 'web', part: 'a', figure: 'failures', measure: 'failures', unit: 'percent', base: 0, head: 12.5 }),
+      row('slower', { part: 'api', figure: 'GET /a statements', measure: 'calls', unit: 'per operation', base: 2, head: 6.333 }),
       rare,
     ],
     exit: { code: 94, reasons: [] },
-  };
+  });
   const textOf = (each: Gate) => renderGate(each, { colour: false, width: 200 }).replaceAll(/\s+/g, ' ');
   expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* queries 2 6\.3 x3\.2 .* more calls/);
   expect(textOf(gate)).toContain('in every round, because it has faults. Compared: times, queries and calls.');
   expect(textOf(gate)).toContain('✗ more failures, more calls');
-  const open = { ...gate, subjects: [rare], counts: [], exit: { code: 96, reasons: [] } };
+  const open = withQuestions({ ...gate, subjects: [rare], counts: [], exit: { code: 96, reasons: [] } });
   expect(textOf(open)).toMatch(/✗ undecided: something may have got slower .* Judged: 0 of 1 /);
 });
 
@@ -155,14 +164,14 @@ test('a gate that only counts says so, and a warning is news', () => {
 const [SLOWER_TIME, MORE_QUERIES, SMALL_COUNT, OPEN_TIME] = sampleServiceGate().subjects;
 
 function serviceScreen(fields: Partial<Gate>): string {
-  return renderGate({ ...sampleServiceGate(), ...fields }, TERMINAL).replaceAll(/\s+/g, ' ');
+  return renderGate({ ...withQuestions({ ...sampleServiceGate(), ...fields }), ...fields }, TERMINAL).replaceAll(/\s+/g, ' ');
 }
 
 test.for([
   ['lower', 1.608, 173.1, 1.74],
   ['higher', 0.6, 55.59, 0.555],
 ] as const)('where %s is better, the suggested entry covers the change that the row shows', ([better, ratio, head, listed]) => {
-  const first: GateSubject['first'] = { ...SLOWER_TIME.first, ratio, interval: [ratio, ratio] };
+  const first: GateRatios = { ...SLOWER_TIME.first, ratio, interval: [ratio, ratio] };
   const subjects = [{ ...SLOWER_TIME, better, base: 100, head, first, rerun: first }];
   expect(serviceScreen({ subjects })).toContain(`"ratio": ${listed},`);
 });
@@ -171,7 +180,7 @@ test.for([
   [0.5, 0.6, 'not slower, but too few rounds to call it faster'],
   [0.9, 1.1, 'probably not slower by more than 20%'],
 ] as const)('an undecided time between x%d and x%d is explained, and gets a budget', ([low, high, words]) => {
-  const first: GateSubject['first'] = { ...OPEN_TIME.first, interval: [low, high] };
+  const first: GateRatios = { ...OPEN_TIME.first, interval: [low, high] };
   const screen = serviceScreen({
     subjects: [{ ...OPEN_TIME, first, harmless: true }],
     budgetSeconds: 1,
@@ -200,7 +209,7 @@ test('the verdict has a query once, explains its digest, and says how to find it
 });
 
 test('the only scenario is not shown like a service, and a failure explains what was not judged', () => {
-  const subjects = [MORE_QUERIES, { ...OPEN_TIME, id: 'shop p50' }];
+  const subjects = [MORE_QUERIES, { ...OPEN_TIME, id: 'shop p50', load: undefined, part: undefined }];
   const questions: Gate['questions'] = [
     { topic: 'route', name: 'a', answer: 'failed', exitCode: 94, summary: 'slower', reason: '' },
     { topic: 'route', name: 'b', answer: 'not answered', reason: '' },
@@ -218,7 +227,13 @@ test('the only scenario is not shown like a service, and a failure explains what
 
 test('a query that fails its route is not also listed among the changes that pass', () => {
   const counted = { ...MORE_QUERIES?.counted, quantity: 'rows' };
-  const rows = { ...MORE_QUERIES, id: MORE_QUERIES?.id.replace('statements', 'rows'), verdict: 'same', counted } as GateSubject;
+  const rows = {
+    ...MORE_QUERIES,
+    id: MORE_QUERIES?.id.replace('statements', 'rows'),
+    figure: 'rows',
+    verdict: 'same',
+    counted,
+  } as ComparedRow;
   expect(serviceScreen({ subjects: [rows] })).toContain('do not fail the gate');
   expect(serviceScreen({ subjects: [MORE_QUERIES, rows] })).not.toContain('do not fail the gate');
 });

@@ -1,10 +1,10 @@
 // The id of a route has the name of its load, as in 'shop url1: GET /cart'. Users have never seen a generated name, and the gate's
 // lists also accept the id without it.
 
-import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import type { Gate } from '../../../result/documents/gate.ts';
+import type { ComparedRow } from '../../../result/documents/rows.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { isGeneratedLoad, showFigure, showId } from '../../../result/shown-names.ts';
-import { gateQuestions } from './gate-questions.ts';
 import { idWithPath, findAskedRoute, isNamedBy, printRouteId, spellRoute } from '../../../result/routes/gate-names.ts';
 
 /**
@@ -13,9 +13,7 @@ import { idWithPath, findAskedRoute, isNamedBy, printRouteId, spellRoute } from 
  */
 export function makeIdShortener(gate: Gate): (text: string) => string {
   const asked = new Map(
-    gateQuestions(gate)
-      .flatMap((question) => findAskedRoute(question) ?? [])
-      .map((route) => [printRouteId(route), route]),
+    gate.questions.flatMap((question) => findAskedRoute(question) ?? []).map((route) => [printRouteId(route), route]),
   );
   const routes = [...asked].map(([name, route]) => ({ name, load: route.load, short: `${route.scenario} ${route.name}` }));
   const byShortName = Map.groupBy(routes, ({ short }) => short);
@@ -32,10 +30,10 @@ export function makeIdShortener(gate: Gate): (text: string) => string {
  * Names a scenario's figure for accepted.json. A compose file's scenario is named after its folder, which may differ in CI. So the
  * only scenario is left out, where the entry works without it.
  */
-export function suggestEntryName(gate: Gate, subject: GateSubject): string {
+export function suggestEntryName(gate: Gate, subject: ComparedRow): string {
   const id = idWithPath(subject);
   const name = showFigure(makeIdShortener(gate)(id));
-  const withoutScenario = name.slice(name.indexOf(' ') + 1);
+  const withoutScenario = name.slice(subject.experiment.length + 1);
   return gate.scenarios?.length === 1 && isNamedBy(withoutScenario, subject) ? withoutScenario : name;
 }
 

@@ -2,17 +2,17 @@
 
 import type { PairedCosts } from '../../../../compare/figures/cost-rows.ts';
 import type { AimedFault } from '../../../../observe/costs/fault-names.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { JudgedRow } from '../../../../result/documents/rows.ts';
 import { unexcusedMemberFailures } from '../../../../result/evidence.ts';
 import type { CostAccount } from '../../../../result/parts/costs.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import { withoutCounts } from '../counts/judge-counts.ts';
 import { findNewViolation, listViolations } from '../violations.ts';
 import type { CostParts } from './cost-parts.ts';
 import { describeRisenCounters, type JudgedCost, toCostSubjects } from './judge-costs.ts';
+import { withoutCounts } from '../scenario-rows.ts';
 
 export interface SideRun {
   readonly side: Side;
@@ -34,7 +34,7 @@ export interface AskedCosts extends Pick<CostParts, 'played' | 'skipped'> {
 }
 
 export interface ComparedCosts {
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly JudgedRow[];
   readonly answers: readonly Question[];
   readonly notes: readonly string[];
   /** Why no cost could be compared. Undefined if some were. */
@@ -65,7 +65,7 @@ export function answerCosts(evidence: CostEvidence, asked: AskedCosts): Compared
     ({ reason }) => reason,
   );
   const violation = findViolation(evidence.runs);
-  const subjects = toCostSubjects(evidence.judged, scenario, isLastWord);
+  const subjects: JudgedRow[] = toCostSubjects(evidence.judged, scenario, isLastWord);
   if (violation !== undefined) subjects.unshift({ ...withoutCounts(scenario, 'failed', violation), violated: true });
   return {
     subjects,

@@ -4,13 +4,13 @@ import { namesInShort } from '../../../../../runtime/numbers.ts';
 import type { CostRow } from '../../../../compare/figures/cost-rows.ts';
 import { findAllowance, findCertainty, findFactor } from '../../../../compare/figures/cost-rule.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { ClusterCostRow } from '../../../../result/documents/rows.ts';
 import { formatCost, isLowerBound } from '../../../../result/parts/costs.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import { parsePattern } from '../../../lists/list-pattern.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { SIDES } from '../../benchmarks/paired-round.ts';
-import { COUNT } from '../counts/judge-route.ts';
+import { nameScenarioRow } from '../scenario-rows.ts';
 
 export interface CostRules {
   readonly scenario: string;
@@ -126,11 +126,11 @@ export function hasRisen({ trend }: Pick<JudgedCost, 'trend'>): boolean {
  * Lists the figures that decide, unless they are 0 in both commits. The counters that rose explain the figures of their account.
  * @param isLastWord whether no timed rounds follow, so that a likely rise must not pass
  */
-export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, isLastWord: boolean): GateSubject[] {
+export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, isLastWord: boolean): ClusterCostRow[] {
   const shown = judged.filter(
     ({ decides, row, limit }) => decides && row.base.value + row.head.value > 0 && Number.isFinite(limit),
   );
-  return shown.map((each): GateSubject => {
+  return shown.map((each): ClusterCostRow => {
     const { row, id, trend, limit, p } = each;
     const { base, head } = row;
     const atLeast = SIDES.filter((side) => (each.rare ? row[side].cutOff?.includes(row[side].value) : isLowerBound(row[side])));
@@ -140,15 +140,16 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
     const ratio =
       base.value >= floor && head.value > 0 ? head.value / base.value : Math.max(floor, head.value) / Math.max(floor, base.value);
     return {
-      ...COUNT,
-      id,
-      question: { topic: 'cost', name: makeId(scenario, `${row.account}:`, row.name) },
+      type: 'cost',
+      ...nameScenarioRow({ topic: 'cost', name: id }, { experiment: makeId(scenario), part: row.account, figure: row.name }),
       measure: 'cost',
       unit: UNITS[row.unit],
+      better: 'lower',
       ...describeTrend(each, isLastWord),
       base: base.value,
       head: head.value,
-      first: { ...COUNT.first, ratio, pSlower: p },
+      ratio,
+      pSlower: p,
       cost: {
         account: row.account,
         figure: row.name,
@@ -182,7 +183,7 @@ export function describeRisenCounters(judged: readonly JudgedCost[]): string[] {
 function describeTrend(
   { trend, rare, isCutOff, row }: JudgedCost,
   isLastWord: boolean,
-): Pick<GateSubject, 'verdict'> & Partial<GateSubject> {
+): Pick<ClusterCostRow, 'verdict' | 'reason' | 'remedy' | 'notRequired' | 'suspected'> {
   if (trend === 'certain') return { verdict: 'slower', ...(rare?.remark && { reason: rare.remark }) };
   if (isCutOff && trend !== 'likely') {
     if (row.base.cutOff)

@@ -3,7 +3,8 @@ import { makeRequests, requestAt } from '../../../../observe/calls/testing/build
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
 import { answerLinks, answerUnseenQueries } from './count-questions.ts';
 import { listFirstOnlyRoutes } from './first-requests.ts';
-import { judgeCounts, withoutCounts } from './judge-counts.ts';
+import { judgeCounts } from './judge-counts.ts';
+import { withoutCounts } from '../scenario-rows.ts';
 
 const judge = (base, head) => judgeCounts('shop', { base, head }, []);
 const read = (ok, failed = 0, { status, ...more } = {}) => readingOf([...makeRequests(ok), ...failingWith(failed, status)], more);

@@ -6,7 +6,7 @@
 import { largestOf, lengthOf } from '../../../../../runtime/intervals.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountRow } from '../../../../result/documents/rows.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { addressKey, BRANCH_REQUESTS } from '../../../../survey/replays.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
@@ -26,7 +26,7 @@ import { type CountContext, judgeRoute } from './judge-route.ts';
 export interface FirstRequestVerdict {
   /** Has the requests of the replays if there are enough, and otherwise those of the warm-up. */
   readonly route: CountedRoute;
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly CountRow[];
   readonly question: Question;
   /** Present while a suspicion needs further replays. */
   readonly replay?: IterationAddress;

@@ -6,11 +6,11 @@ import { sum } from '../../../../../runtime/sum.ts';
 import type { IterationAddress } from '../../../../workloads/action.ts';
 import { judgePairs } from './judge-pairs.ts';
 import { routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountRow, PlanRow, RequestsRow } from '../../../../result/documents/rows.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
-import { answerLinks, answerOutlier, answerRoute, nameRoute } from './count-questions.ts';
+import { answerLinks, answerOutlier, answerRoute } from './count-questions.ts';
 import { judgeFirstRequests } from './first-requests.ts';
 import {
   alwaysFails,
@@ -23,10 +23,10 @@ import {
   type PassReadings,
 } from './counted-routes.ts';
 import { isFlagged, isOpenRange, judgeRanges } from './judge-ranges.ts';
-import { COUNT, type CountContext, describeUnreadLink, judgeRoute, selectWorstOfEach } from './judge-route.ts';
+import { type CountContext, describeUnreadLink, judgeRoute, selectWorstOfEach } from './judge-route.ts';
 import { judgeWorkers } from './worker-counts.ts';
 import { judgePlans } from '../plans/judge-plans.ts';
-import { askRoute } from '../../../lists/listed-ids.ts';
+import { ALL_FAIL, nameOwnedRow, toRouteOwner } from '../scenario-rows.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
@@ -35,9 +35,9 @@ export interface JudgedCounts {
   /** The routes that only a user's first iteration sends. */
   readonly firstRoutes: readonly CountedRoute[];
   /** The counts that changed. */
-  readonly changes: readonly GateSubject[];
+  readonly changes: readonly (CountRow | PlanRow)[];
   /** The routes that always fail in HEAD, and never in BASE. The rounds judge those, if there are any. */
-  readonly losses: readonly GateSubject[];
+  readonly losses: readonly RequestsRow[];
   /** Whether each link, and each route that is not among the losses, could be compared. */
   readonly questions: readonly Question[];
   readonly needs: CountNeeds;
@@ -64,7 +64,7 @@ export interface OpenRoute {
 
 interface RouteVerdict {
   readonly route: CountedRoute;
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly CountRow[];
   readonly isDoubtful: boolean;
   /** Whether an exact count exceeds the limit, but in too few requests for a row. */
   readonly hasOutlier: boolean;
@@ -106,14 +106,10 @@ export function judgeCounts(scenario: string, all: PassReadings, thresholds: rea
     firstRoutes: ofFirst.map(({ route }) => route),
     changes: [...changes, ...plans.subjects],
     losses: lost.map((route) => ({
-      ...COUNT,
-      id: `${nameRoute(scenario, route)} failures`,
-      question: { ...askRoute(scenario, route), figure: 'failures' },
-      measure: 'failures',
-      unit: 'percent',
-      verdict: 'slower',
-      base: 0,
-      head: 100,
+      type: 'requests',
+      ...nameOwnedRow(toRouteOwner(scenario, route), 'failures'),
+      ...ALL_FAIL,
+      singleRequests: route.head.sent,
     })),
     questions: [
       ...kept.map((route) => answerRoute(scenario, route, readings)),
@@ -140,12 +136,6 @@ export function judgeCounts(scenario: string, all: PassReadings, thresholds: rea
     },
     notes: [...describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)), ...plans.notes],
   };
-}
-
-/** Returns the subject of a scenario that has no counts, for a gate that measures nothing else. */
-export function withoutCounts(scenario: string, verdict: 'failed' | 'undecided', reason: string): GateSubject {
-  const question = { topic: 'scenario', name: scenario, figure: 'counts' };
-  return { ...COUNT, id: `${scenario} counts`, question, verdict, reason };
 }
 
 function selectRequests(readings: PassReadings, isWanted: (request: SentRequest) => boolean): PassReadings {
@@ -198,7 +188,7 @@ function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): Ro
   return routes.map((route) => {
     const withAll = open.has(routeKey(route)) ? highest?.get(routeKey(route)) : undefined;
     const { subjects, hasOutlier } = withAll === undefined ? judgeRoute(route, context) : judgeRanges(route, withAll, context);
-    const mayClose = (each: GateSubject): boolean => !isOpenRange(each) || countRequests(route) < MAX_DOUBTED_REQUESTS;
+    const mayClose = (each: CountRow): boolean => !isOpenRange(each) || countRequests(route) < MAX_DOUBTED_REQUESTS;
     return {
       route,
       subjects,

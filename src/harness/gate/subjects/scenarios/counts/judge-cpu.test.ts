@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../../../runtime/random.ts';
 import { makeRequests, mapOf } from '../../../../observe/calls/testing/builders.ts';
 import { makeRequest } from '../../../../survey/testing/profiled-request.ts';
-import { ASKED, NO_ROUNDS, pairOf, readingOf, withCpuMs } from '../testing/counted.ts';
+import { ASKED, nameOf, pairOf, readingOf, withCpuMs } from '../testing/counted.ts';
 import { findCpuSuspects, judgeCpuSuspects, planConfirmation } from './judge-cpu.ts';
 
 const REQUEST = { ...makeRequest(1, {}), profiles: undefined };
@@ -92,21 +92,19 @@ test('a confirmed rise has the values of the new systems', () => {
   const others = rise(1, 90, 10, { name: 'GET /b' });
   expect(judge(rise(4, 9), [...others, pairOf(withCpuMs(10, 4, { db: 1 }), withCpuMs(10, 8, { db: 90 }))])).toEqual([
     {
-      id: `${ASKED.name} ${figure}`,
-      question: { ...ASKED, figure },
-      kind: 'scenario',
+      type: 'requests',
+      ...nameOf(figure),
       measure: 'cpu',
       unit: 'ms',
       better: 'lower',
-      seconds: 0,
       verdict: 'slower',
       base: 4,
       head: 8,
-      first: { ...NO_ROUNDS, ratio: 2 },
+      ratio: 2,
       singleRequests: 10,
     },
   ]);
-  expect(judge(rise(0, 3))[0].first.ratio).toBe(3);
+  expect(judge(rise(0, 3))[0].ratio).toBe(3);
 });
 
 test.for([

@@ -8,16 +8,17 @@ import { sum } from '../../../../../runtime/sum.ts';
 import { describeRisen } from '../../../../compare/figures/compare-samples.ts';
 import { mannWhitney } from '../../../../compare/statistics/mann-whitney.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { ComparedRow, RequestsRow } from '../../../../result/documents/rows.ts';
 import { listMeasured, listOwnCpuMs } from '../../../../survey/route-code.ts';
 import { DISMISSING_REQUESTS } from '../../../../compare/figures/compare-samples.ts';
-import { makeId, askRoute } from '../../../lists/listed-ids.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { type ComparedCpu, compareRouteCpu } from '../route-cpu.ts';
 import { nameRoute } from './count-questions.ts';
 import { type CountedRoute, countRequests, pairRoutes } from './counted-routes.ts';
 import { confirmOutliers, type CpuOutliers, suspectOutliers } from './cpu-outliers.ts';
 import { FULL_PASS, FURTHER, type PassPlan } from './play-pass.ts';
+import { nameOwnedRow, type ScenarioRowName, toRouteOwner } from '../scenario-rows.ts';
 
 /** Two processes of the same code differ by less. Smaller rises are left to the timed rounds. */
 const MIN_RISE = { factor: 1.5, ms: 1 };
@@ -30,7 +31,7 @@ const UNCONFIRMED = {
 } as const;
 
 export interface CpuSuspect extends ComparedCpu {
-  readonly identity: Pick<GateSubject, 'id' | 'question'>;
+  readonly identity: ScenarioRowName;
   /** The smallest rise that fails. */
   readonly factor: number;
   /** Present if only some requests look more costly. */
@@ -44,7 +45,7 @@ export interface CpuSuspect extends ComparedCpu {
 export function findCpuSuspects(
   scenario: string,
   routes: readonly CountedRoute[],
-  judged: readonly GateSubject[],
+  judged: readonly ComparedRow[],
   thresholds: readonly Threshold[],
   roughRoutes = routes,
 ): CpuSuspect[] {
@@ -69,17 +70,17 @@ export function findCpuSuspects(
 /** Returns undefined if one of the `worse` rows covers this CPU time. */
 function findRule(
   { scenario, route, service }: { readonly scenario: string; readonly route: CountedRoute; readonly service: string },
-  worse: readonly GateSubject[],
+  worse: readonly ComparedRow[],
   thresholds: readonly Threshold[],
 ): Pick<CpuSuspect, 'identity' | 'factor'> | undefined {
   const name = nameRoute(scenario, route);
   const figure = `CPU time of ${service}`;
   const ofTime = makeId(scenario, `${route.load}:`, route.operation, 'p50');
   const ofService = makeId(scenario, `${service}: CPU time per request`);
-  const covers = ({ id, question, verdict }: GateSubject): boolean =>
+  const covers = ({ id, question, verdict }: ComparedRow): boolean =>
     question?.name === name || id === ofTime || (id === ofService && verdict === 'accepted');
   if (worse.some(covers)) return undefined;
-  const identity = { id: `${name} ${figure}`, question: { ...askRoute(scenario, route), figure } };
+  const identity = nameOwnedRow(toRouteOwner(scenario, route), figure);
   const [listed = 0] = [
     identity.question,
     ...(route.operation === route.name ? [] : [ofTime]),
@@ -113,9 +114,9 @@ function lacksRequests({ route, outliers }: CpuSuspect, routes: readonly Counted
 }
 
 /** Returns a row for each suspect that `routes` do not clear. */
-export function judgeCpuSuspects(suspects: readonly CpuSuspect[], routes: readonly CountedRoute[]): GateSubject[] {
+export function judgeCpuSuspects(suspects: readonly CpuSuspect[], routes: readonly CountedRoute[]): RequestsRow[] {
   const all = compareRouteCpu(routes);
-  return suspects.flatMap((suspect): GateSubject[] => {
+  return suspects.flatMap((suspect): RequestsRow[] => {
     const { service } = suspect.record;
     const route = routes.find((each) => routeKey(each) === routeKey(suspect.route));
     if (suspect.outliers !== undefined) return judgeOutliers(suspect, suspect.outliers, route);
@@ -129,7 +130,7 @@ export function judgeCpuSuspects(suspects: readonly CpuSuspect[], routes: readon
   });
 }
 
-function judgeOutliers(suspect: CpuSuspect, outliers: CpuOutliers, again: CountedRoute | undefined): GateSubject[] {
+function judgeOutliers(suspect: CpuSuspect, outliers: CpuOutliers, again: CountedRoute | undefined): RequestsRow[] {
   const outcome = confirmOutliers(outliers, again);
   if (outcome === 'cleared') return [];
   if (outcome === 'open') return [{ ...describe(suspect, suspect), ...UNCONFIRMED }];
@@ -157,17 +158,16 @@ function hasRisen({ route, record }: ComparedCpu, all: readonly ComparedCpu[], f
   );
 }
 
-function describe({ identity }: CpuSuspect, { route, record: { base, head } }: ComparedCpu): Omit<GateSubject, 'verdict'> {
+function describe({ identity }: CpuSuspect, { route, record: { base, head } }: ComparedCpu): Omit<RequestsRow, 'verdict'> {
   return {
+    type: 'requests',
     ...identity,
-    kind: 'scenario',
     measure: 'cpu',
     unit: 'ms',
     better: 'lower',
-    seconds: 0,
     base,
     head,
-    first: { rounds: [], judged: 0, pSlower: 1, pFaster: 1, ratio: head / (base || MIN_RISE.ms) },
+    ratio: head / (base || MIN_RISE.ms),
     singleRequests: countRequests(route),
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { repeat, TO_DB } from '../../../../observe/calls/testing/builders.ts';
 import { packSamples } from '../../../../result/parts/samples.ts';
-import { ASKED, NO_ROUNDS } from '../testing/counted.ts';
+import { nameOf } from '../testing/counted.ts';
 import { cannotPass, compareGrowth, warnOfEmptyRoutes } from './judge-growth.ts';
 
 const SIZES = [10, 100, 1_000];
@@ -28,13 +28,10 @@ async function compare(base, head, thresholds = []) {
   return { ...(await compareGrowth('shop', { budgetMs: 10 }, thresholds, measure, explain)), plans };
 }
 const rowOf = (figure, more) => ({
-  id: `${ASKED.name} ${figure}`,
-  question: { ...ASKED, figure },
-  kind: 'scenario',
+  type: 'growth',
+  ...nameOf(figure),
   better: 'lower',
-  seconds: 0,
   verdict: 'slower',
-  first: NO_ROUNDS,
   withData: { size: 1_000 },
   ...more,
 });
@@ -63,7 +60,7 @@ test('new rows name their query, and a CPU time that fell needs no profile', asy
         verdict: 'faster',
         base: 100,
         head: 1,
-        first: { ...NO_ROUNDS, ratio: 0.01 },
+        ratio: 0.01,
         reason: 'up to size 1,000, it is linear in BASE and flat in HEAD',
       }),
     ],

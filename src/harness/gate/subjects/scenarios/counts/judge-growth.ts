@@ -6,7 +6,7 @@ import { type StoredSamples, unpackSamples } from '../../../../result/parts/samp
 import { findCostlyValue } from '../../../../survey/growth/costly-requests.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import { describeEmptyLists } from '../../../../report/text/causes/data-growth.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { GrowthRow } from '../../../../result/documents/rows.ts';
 import {
   type DataGrowth,
   GROWTH_SHAPES,
@@ -15,7 +15,7 @@ import {
   isGrowing,
   type RouteGrowth,
 } from '../../../../result/parts/data-growth.ts';
-import type { Question, PlannedQuestion } from '../../../../result/parts/questions.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
 import { describeCause, findHottest } from '../../../../survey/growth/growth-findings.ts';
 import { findShape, MIN_RISE, MIN_SIZES } from '../../../../survey/growth/shape.ts';
 import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
@@ -25,9 +25,9 @@ import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
 import { describeBlocked } from '../../../../report/text/causes/outside-servers.ts';
-import { askRoute } from '../../../lists/listed-ids.ts';
 import { nameSeries, nameShape } from '../../../../result/growth-words.ts';
 import { answerGrowth } from '../../../../verdict/survey-answers.ts';
+import { ALL_FAIL, nameOwnedRow, type RowOwner, toRouteOwner } from '../scenario-rows.ts';
 
 /**
  * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured
@@ -41,17 +41,16 @@ const UNITS = {
   'response bytes': { measure: 'traffic', unit: 'bytes' },
   'CPU time': { measure: 'cpu', unit: 'ms' },
 } as const;
-const WITHOUT_ROUNDS = { kind: 'scenario', better: 'lower', seconds: 0 } as const;
 
 export interface JudgedGrowth {
-  readonly changes: readonly GateSubject[];
+  readonly changes: readonly GrowthRow[];
   readonly measured: { readonly base?: DataGrowth; readonly head: DataGrowth };
   readonly question: Question;
   readonly notes: readonly string[];
 }
 
 interface RoutePair {
-  readonly asked: PlannedQuestion;
+  readonly owner: RowOwner;
   readonly sizes: readonly number[];
   readonly base: RouteGrowth;
   readonly head: RouteGrowth;
@@ -106,7 +105,7 @@ function judgeGrowth(
   const ofBase = new Map(base?.routes.map((route) => [routeKey(route), route]));
   const pairs = head.routes.flatMap((route): RoutePair[] => {
     const before = ofBase.get(routeKey(route));
-    return before === undefined ? [] : [{ asked: askRoute(scenario, route), sizes: head.sizes, base: before, head: route }];
+    return before === undefined ? [] : [{ owner: toRouteOwner(scenario, route), sizes: head.sizes, base: before, head: route }];
   });
   const compared = new Set(
     pairs.filter((pair) => pair.head.open === undefined && countSizes(pair.base) >= MIN_SIZES).map((pair) => pair.head),
@@ -169,34 +168,21 @@ function countSizes({ series }: RouteGrowth): number {
   return series[0]?.values.length ?? 0;
 }
 
-function identify(asked: PlannedQuestion, figure: string): { readonly id: string; readonly question: PlannedQuestion } {
-  return { id: `${asked.name} ${figure}`, question: { ...asked, figure } };
-}
-
-function judgeFailure({ asked, base, head }: RoutePair): GateSubject[] {
+function judgeFailure({ owner, base, head }: RoutePair): GrowthRow[] {
   if (head.failed === undefined || countSizes(base) <= countSizes(head)) return [];
   const { size, failure } = head.failed;
-  const values = {
-    measure: 'failures',
-    unit: 'percent',
-    base: 0,
-    head: 100,
-    first: { rounds: [], judged: 0, pSlower: 1, pFaster: 1 },
-  } satisfies Partial<GateSubject>;
-  const reason = `at size ${formatCount(size)}, it fails only in HEAD (${failure})`;
   return [
     {
-      ...WITHOUT_ROUNDS,
-      ...identify(asked, 'failures with more data'),
-      ...values,
-      verdict: 'slower',
-      reason,
+      type: 'growth',
+      ...nameOwnedRow(owner, 'failures with more data'),
+      ...ALL_FAIL,
+      reason: `at size ${formatCount(size)}, it fails only in HEAD (${failure})`,
       withData: { size },
     },
   ];
 }
 
-function findCpuGain({ measure, base = 0, head = 0 }: GateSubject): number {
+function findCpuGain({ measure, base, head }: GrowthRow): number {
   return measure === 'cpu' ? head - base : NaN;
 }
 
@@ -213,10 +199,10 @@ function judgePart(
 }
 
 function judgeSeries(
-  { asked, sizes, base, head }: RoutePair,
+  { owner, sizes, base, head }: RoutePair,
   whole: GrowthSeries,
   thresholds: readonly Threshold[],
-): GateSubject[] {
+): GrowthRow[] {
   const { quantity, service } = whole;
   const length = Math.min(countSizes(base), countSizes(head));
   // A count that was always 0 has no series. CPU time without one was not measured.
@@ -233,7 +219,7 @@ function judgeSeries(
     shape: findShape(sizes, { quantity, values: all.slice(0, length) }),
   });
   const [before, after, size] = [read(values, withBackground), read(whole.values, whole.withBackground), sizes[length - 1] ?? 0];
-  const identity = identify(asked, `growth of ${nameSeries(whole)}`);
+  const identity = nameOwnedRow(owner, `growth of ${nameSeries(whole)}`);
   const isWorse = (one: typeof before, other: typeof before): boolean => {
     const isShapeWorse = GROWTH_SHAPES.indexOf(one.shape ?? 'flat') > GROWTH_SHAPES.indexOf(other.shape ?? 'flat');
     const factor = Math.max(
@@ -249,21 +235,16 @@ function judgeSeries(
   const place = isSlower ? findHottest(head, whole) : undefined;
   return [
     {
-      ...WITHOUT_ROUNDS,
-      ...UNITS[quantity],
+      type: 'growth',
       ...identity,
+      ...UNITS[quantity],
+      better: 'lower',
       verdict: isSlower ? 'slower' : 'faster',
       ...(!part.isCertain && { verdict: 'undecided', fewSamples: true, suspected: true }),
       reason: `up to size ${formatCount(size)}, it is ${nameShape(before.shape)} in BASE and ${nameShape(after.shape)} in HEAD${part.share === undefined ? '' : `, ${part.share}`}${isSlower ? describeCause(head, whole) : ''}`,
       base: before.value,
       head: after.value,
-      first: {
-        rounds: [],
-        judged: 0,
-        pSlower: 1,
-        pFaster: 1,
-        ...(before.value > 0 && after.value > 0 && { ratio: after.value / before.value }),
-      },
+      ...(before.value > 0 && after.value > 0 && { ratio: after.value / before.value }),
       withData: { size, ...(place && { place }) },
     },
   ];

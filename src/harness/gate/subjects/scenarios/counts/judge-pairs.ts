@@ -7,7 +7,7 @@ import { sum } from '../../../../../runtime/sum.ts';
 import { MAX_SPREAD } from '../../../../compare/figures/compare-samples.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountRow } from '../../../../result/documents/rows.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { chooseReplay, countRoundTrips, inputKey } from '../../../../survey/replays.ts';
 import type { IterationAddress } from '../../../../workloads/action.ts';
@@ -15,14 +15,14 @@ import type { CountedRoute, PassReadings } from './counted-routes.ts';
 import { isFlagged } from './judge-ranges.ts';
 
 export type PairVerdict =
-  | { readonly kind: 'proven'; readonly subjects: readonly GateSubject[] }
+  | { readonly kind: 'proven'; readonly subjects: readonly CountRow[] }
   | { readonly kind: 'needs a replay'; readonly replay: IterationAddress }
   /** A rise that replays cannot repeat, and that is too clear to be dismissed. */
-  | { readonly kind: 'unconfirmed'; readonly subjects: readonly GateSubject[] }
+  | { readonly kind: 'unconfirmed'; readonly subjects: readonly CountRow[] }
   /** No pair differs, or replays cannot decide. The statistics of new iterations do that. */
   | { readonly kind: 'no proof' };
 
-type RequestJudge = (base: readonly SingleRequest[], head: readonly SingleRequest[]) => readonly GateSubject[];
+type RequestJudge = (base: readonly SingleRequest[], head: readonly SingleRequest[]) => readonly CountRow[];
 
 interface Pair {
   readonly base: SingleRequest;
@@ -141,7 +141,7 @@ function countBytes({ calls }: SingleRequest): number {
   return sum(calls, ({ requestBytes, responseBytes }) => requestBytes + responseBytes);
 }
 
-function addInput(subject: GateSubject, { head }: Pair, replays: number): GateSubject {
+function addInput(subject: CountRow, { head }: Pair, replays: number): CountRow {
   const remark = `in iteration ${head.address?.iteration}, and in ${replays} replays of it`;
   return { ...subject, reason: subject.reason === undefined ? remark : `${remark}; ${subject.reason}` };
 }

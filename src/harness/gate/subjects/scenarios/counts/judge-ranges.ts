@@ -2,7 +2,7 @@
 
 import { formatCount } from '../../../../../runtime/numbers.ts';
 import { compareMedians } from '../../../../compare/figures/compare-samples.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { ComparedRow, CountRow } from '../../../../result/documents/rows.ts';
 import type { CountedRoute } from './counted-routes.ts';
 import { type CountContext, type JudgedRoute, judgeRoute, type RouteJudging } from './judge-route.ts';
 
@@ -17,8 +17,8 @@ const OPEN_RANGE = {
 /** A timer meets only some requests, so in the worst case these would always look like a new loop. */
 const BY_MEDIANS: RouteJudging = { compare: (...args) => ({ change: compareMedians(...args), hasOutlier: false }) };
 
-export function isOpenRange({ reason }: GateSubject): boolean {
-  return reason === OPEN_RANGE.reason;
+export function isOpenRange({ counted }: CountRow): boolean {
+  return counted.isOpen === true;
 }
 
 /**
@@ -42,13 +42,15 @@ export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context
   // The highest values of BASE have a timer's calls, so the lowest are shown where they fail too.
   const certain = [...new Map([...risen, ...atBothEnds].map((each) => [each.id, each])).values()];
   const isAlike = !ofLowest.subjects.some(isFlagged) && !hasRisenAtAll(highest, context);
-  const possible = atWorst.subjects.flatMap((subject): GateSubject[] => {
+  const possible = atWorst.subjects.flatMap((subject): CountRow[] => {
     const { id, verdict, base, head } = subject;
     if (certain.some((each) => each.id === id)) return [];
     const isExact = atBest.subjects.some((each) => each.id === id && each.base === base && each.head === head);
     if (isExact || verdict === 'faster') return [subject];
     // A certain rise has failed the route already.
-    return verdict === 'same' || certain.length > 0 || isAlike ? [] : [{ ...subject, ...OPEN_RANGE }];
+    return verdict === 'same' || certain.length > 0 || isAlike
+      ? []
+      : [{ ...subject, ...OPEN_RANGE, counted: { ...subject.counted, isOpen: true } }];
   });
   const subjects = [...certain, ...possible];
   // A rare loop looks like a timer that only HEAD has.
@@ -63,7 +65,7 @@ export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context
 }
 
 /** Says that a row shows the lower ends of ranges, so that nobody takes them for exact counts. */
-function addUpperEnds(subject: GateSubject, upper: GateSubject): GateSubject {
+function addUpperEnds(subject: CountRow, upper: CountRow): CountRow {
   const { base = 0, head = 0 } = upper;
   const { counted, reason, base: lowBase = 0, head: lowHead = 0 } = subject;
   if (counted === undefined || (base <= lowBase && head <= lowHead)) return subject;
@@ -92,10 +94,10 @@ function hasRisenAtAll(route: CountedRoute, context: CountContext): boolean {
   return hasRisen;
 }
 
-function isSlower({ verdict }: GateSubject): boolean {
+function isSlower({ verdict }: CountRow): boolean {
   return verdict === 'slower';
 }
 
-export function isFlagged({ verdict }: GateSubject): boolean {
+export function isFlagged({ verdict }: ComparedRow): boolean {
   return verdict === 'slower' || verdict === 'undecided';
 }

@@ -9,7 +9,7 @@ import {
   requestAt,
   TO_DB,
 } from '../../../../observe/calls/testing/builders.ts';
-import { ASKED, NO_ROUNDS, pairOf, readingOf, withQueries } from '../testing/counted.ts';
+import { nameOf, pairOf, readingOf, withQueries } from '../testing/counted.ts';
 import { listUnreadLinks, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
 import { selectWorstOfEach } from './judge-route.ts';
@@ -23,17 +23,15 @@ function judge(base, head, { thresholds = [], ...more } = {}) {
 const say = (...args) =>
   judge(...args).changes.map(({ question, base, head, verdict }) => `${question.figure} ${base} ${head} ${verdict}`);
 const rowOf = (figure, quantity, base, head, counted, more) => ({
-  id: `${ASKED.name} ${figure}`,
-  question: { ...ASKED, figure },
-  kind: 'scenario',
+  type: 'count',
+  ...nameOf(figure),
   measure: 'calls',
   unit: 'per operation',
   better: 'lower',
-  seconds: 0,
   verdict: 'slower',
   base,
   head,
-  first: { ...NO_ROUNDS, ratio: head / (base || 1) },
+  ratio: head / (base || 1),
   counted: { route: 'GET /a', quantity, requests: 3, ...counted },
   ...more,
 });
@@ -143,9 +141,10 @@ test('the worst row of an id stands for all, with the largest causes', () => {
     ['slower', 3],
     ['same', 99],
   ].map(([verdict, ratio]) => ({
+    type: 'count',
     id: 'a',
     verdict,
-    first: { ratio },
+    ratio,
     ...(verdict !== 'same' && { causes: [causeOf('q', 0, ratio)] }),
   }));
   expect([all, all.toReversed()].flatMap(selectWorstOfEach)).toEqual(

@@ -5,7 +5,7 @@ import { compareSamples, describeRisen, findDirection } from '../../../../compar
 import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
-import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
+import { type ComparedRow, type CountRow, findRatio, isMeasured, type JudgedRow } from '../../../../result/documents/rows.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import { nameCount } from '../../../../result/shown-names.ts';
 import type { Edge } from '../../../../links/call-report.ts';
@@ -18,9 +18,9 @@ import { sampleRowLoops } from './row-loops.ts';
 import { sampleStatementBytes } from './statement-bytes.ts';
 import { sampleUnreadTraffic } from './unread-links.ts';
 import { sampleUnusedRows } from './unused-rows.ts';
-import { askRoute } from '../../../lists/listed-ids.ts';
-import type { PlannedQuestion } from '../../../../result/parts/questions.ts';
 import { findLimit, TOTALS } from '../../../lists/count-limits.ts';
+import { COUNT_MEASURE, nameOwnedRow, type RowOwner, toRouteOwner } from '../scenario-rows.ts';
+import { known } from '../../../../../runtime/assert.ts';
 
 export interface CountContext {
   readonly scenario: string;
@@ -29,9 +29,8 @@ export interface CountContext {
   readonly unreadLinks: readonly Edge[];
 }
 
-/** A route or a worker. */
 interface CountOwner {
-  readonly asked: PlannedQuestion;
+  readonly owner: RowOwner;
   readonly name: string;
   readonly requests: number;
 }
@@ -39,45 +38,32 @@ interface CountOwner {
 type Count = Pick<CountSamples, 'quantity' | 'link' | 'isRead' | 'defaultLimit'>;
 
 export interface JudgedRoute {
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly CountRow[];
   readonly hasOutlier: boolean;
 }
 
 export interface RouteJudging {
   /** Default: the route. */
-  readonly owner?: Omit<CountOwner, 'requests'>;
+  readonly owner?: RowOwner;
   readonly compare?: typeof compareSamples;
 }
 
 export const VERDICTS = { more: 'slower', fewer: 'faster', same: 'same' } as const;
-const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
+const WORST_FIRST: readonly CountRow['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
 const LOOP_REMEDY =
   'Let the gate read these calls, for example by turning TLS off for the test, or list the rise in results/accepted.json.';
-const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
-export const COUNT = {
-  kind: 'scenario',
-  measure: 'calls',
-  unit: 'per operation',
-  better: 'lower',
-  first: NO_ROUNDS,
-  seconds: 0,
-} as const;
 
 export function judgeRoute(route: CountedRoute, context: CountContext, judging: RouteJudging = {}): JudgedRoute {
   const { compare = compareSamples } = judging;
-  const owner = {
-    asked: askRoute(context.scenario, route),
-    name: route.name,
-    ...judging.owner,
-    requests: countRequests(route),
-  };
+  const { owner = toRouteOwner(context.scenario, route) } = judging;
+  const counted = { owner, name: judging.owner?.part ?? route.name, requests: countRequests(route) };
   let hasOutlier = false;
-  const judge = (samples: CountSamples): GateSubject[] => {
+  const judge = (samples: CountSamples): CountRow[] => {
     const compared = compare(samples, findLimit(owner.asked, samples, context, samples.defaultLimit));
     const change = compared.change && samples.explain(compared.change);
     // A lower limit applies to few changes, so it is not worth further requests.
     if (samples.defaultLimit === undefined) hasOutlier ||= compared.hasOutlier;
-    return change === undefined ? [] : judgeChange(owner, { ...samples, ...change }, context, samples.after.length);
+    return change === undefined ? [] : judgeChange(counted, { ...samples, ...change }, context, samples.after.length);
   };
   const ofTotals = sampleTotals(route);
   const usual = ofTotals.flatMap(judge);
@@ -85,7 +71,7 @@ export function judgeRoute(route: CountedRoute, context: CountContext, judging: 
   const unused = unusedRows.flatMap(judge).filter(isSlower);
   const totals = selectWorstOfEach([...usual, ...unused]);
   // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
-  const isCovered = (loop: GateSubject): boolean => {
+  const isCovered = (loop: CountRow): boolean => {
     const verdict = totals.find(({ counted }) => counted?.quantity === (loop.counted && TOTALS[loop.counted.quantity]))?.verdict;
     return verdict === 'slower' || (verdict === 'undecided' && loop.verdict === 'undecided');
   };
@@ -104,27 +90,26 @@ export function judgeRoute(route: CountedRoute, context: CountContext, judging: 
 }
 
 /** Whether a count has risen beyond its default limit, even if thresholds.json allows that. */
-export function isLargeRise({ counted, base = 0, head = 0 }: GateSubject): boolean {
-  return counted !== undefined && head > countLimit(counted.quantity, base);
+export function isLargeRise(row: ComparedRow): boolean {
+  return row.type === 'count' && row.head > countLimit(row.counted.quantity, row.base);
 }
 
-function isSlower({ verdict }: GateSubject): boolean {
+function isSlower({ verdict }: CountRow): boolean {
   return verdict === 'slower';
 }
 
 /** A route's loops share an id, and so do its links to one service, and the routes of a worker. The worst stands for all. */
-export function selectWorstOfEach(subjects: readonly GateSubject[]): GateSubject[] {
+export function selectWorstOfEach<Row extends JudgedRow>(subjects: readonly Row[]): Row[] {
   return [...Map.groupBy(subjects, ({ id }) => id).values()].flatMap(selectWorst);
 }
 
-function selectWorst(subjects: readonly GateSubject[]): GateSubject[] {
-  const causes = selectLargest(subjects.flatMap((each) => each.causes ?? []));
-  return subjects
-    .toSorted(
-      (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict) || (b.first.ratio ?? 1) - (a.first.ratio ?? 1),
-    )
-    .slice(0, 1)
-    .map((worst) => (worst.causes === undefined ? worst : { ...worst, causes: selectDistinct([...worst.causes, ...causes]) }));
+function selectWorst<Row extends JudgedRow>(rows: readonly Row[]): Row[] {
+  const rank = ({ verdict }: Row): number => WORST_FIRST.indexOf(verdict);
+  const size = (row: Row): number => (isMeasured(row) ? (findRatio(row) ?? 1) : 1);
+  const worst = known(rows.toSorted((a, b) => rank(a) - rank(b) || size(b) - size(a))[0], 'a group has rows');
+  if (!isMeasured(worst) || worst.causes === undefined) return [worst];
+  const causes = selectLargest(rows.flatMap((row) => (isMeasured(row) ? (row.causes ?? []) : [])));
+  return [{ ...worst, causes: selectDistinct([...worst.causes, ...causes]) }];
 }
 
 function selectDistinct(causes: readonly GateCause[]): GateCause[] {
@@ -132,13 +117,13 @@ function selectDistinct(causes: readonly GateCause[]): GateCause[] {
 }
 
 function judgeChange(
-  owner: CountOwner,
+  { owner, name, requests }: CountOwner,
   change: Count & ExplainedChange,
   context: CountContext,
   headRequests: number,
-): GateSubject[] {
+): CountRow[] {
   const { quantity, base, head, isCertain, risen, note, link, causes = [] } = change;
-  const { asked, requests } = owner;
+  const { asked } = owner;
   // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
   const loopLimitFor = findLimit(asked, change, context, (value) => value + countLimit('repeated statements', 0));
   const limitFor = change.isRead === true ? loopLimitFor : findLimit(asked, change, context, change.defaultLimit);
@@ -157,9 +142,9 @@ function judgeChange(
   ].filter((each) => typeof each === 'string');
   return [
     {
-      ...COUNT,
-      id: `${asked.name} ${nameCount(quantity, link?.to)}`,
-      question: { ...asked, figure: nameCount(quantity, link?.to) },
+      type: 'count',
+      ...nameOwnedRow(owner, nameCount(quantity, link?.to)),
+      ...COUNT_MEASURE,
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
       ...(remarks.length > 0 && { reason: remarks.join('; ') }),
@@ -167,9 +152,9 @@ function judgeChange(
       ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one query in a loop`, remedy: LOOP_REMEDY }),
       base,
       head,
-      first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
+      ratio: Math.max(1, head) / Math.max(1, base),
       counted: {
-        route: owner.name,
+        route: name,
         quantity,
         ...(link !== undefined && { service: link.to }),
         requests,

@@ -13,6 +13,7 @@ import { planForOpenRoutes, SHORT_PASS } from './count-plan.ts';
 import type { PassBatch, PassPlan } from './play-pass.ts';
 import type { RoundProgress } from '../../../../survey/round-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
+import { type ComparedRow, isJudged } from '../../../../result/documents/rows.ts';
 
 export interface LateRoute {
   /** The name in its questions. */
@@ -30,11 +31,15 @@ export interface LateCounting {
   readonly budgetMs: number;
 }
 
-type CountAnswers = Pick<JudgedCounts, 'changes' | 'questions'>;
+interface CountAnswers extends Pick<JudgedCounts, 'questions'> {
+  readonly changes: readonly ComparedRow[];
+}
+
+type FirstCounts = CountAnswers & Pick<JudgedCounts, 'routes'>;
 
 /** Returns the first counts, with new rows and answers for the timed routes that they had too few requests of. */
 export async function completeCounts(
-  first: JudgedCounts,
+  first: FirstCounts,
   timed: readonly LateRoute[],
   counting: LateCounting,
   surroundings: Surroundings,
@@ -45,14 +50,14 @@ export async function completeCounts(
     return { changes: [], questions: late.map(leaveUncounted) };
   });
   const answers = new Map(questions.map(({ name, answer }) => [name, answer]));
-  const added = changes.filter(({ id, plan }) => plan === undefined || !first.changes.some((each) => each.id === id));
+  const added = changes.filter(({ id, type }) => type !== 'plan' || !first.changes.some((each) => each.id === id));
   return {
     changes: [...first.changes.filter(({ question }) => answers.get(question?.name ?? '') !== 'held'), ...added],
     questions: [...first.questions.filter(({ name }) => !answers.has(name)), ...questions],
   };
 }
 
-function lacksCounts({ name }: LateRoute, first: JudgedCounts, { scenario, play, budgetMs }: LateCounting): boolean {
+function lacksCounts({ name }: LateRoute, first: FirstCounts, { scenario, play, budgetMs }: LateCounting): boolean {
   if (!first.questions.some((each) => each.name === name)) return true;
   if (play === undefined || budgetMs <= 0) return false;
   const route = first.routes.find((each) => nameRoute(scenario, each) === name);
@@ -60,10 +65,10 @@ function lacksCounts({ name }: LateRoute, first: JudgedCounts, { scenario, play,
   return wasRare && !isSettled(name, scenario, first);
 }
 
-function isSettled(name: string, scenario: string, { routes, changes }: JudgedCounts): boolean {
+function isSettled(name: string, scenario: string, { routes, changes }: FirstCounts): boolean {
   return (
     routes.some((route) => isCompared(route) && nameRoute(scenario, route) === name) &&
-    !changes.some(({ fewSamples, question }) => fewSamples === true && question?.name === name)
+    !changes.filter(isJudged).some(({ fewSamples, question }) => fewSamples === true && question?.name === name)
   );
 }
 
@@ -96,7 +101,7 @@ async function countLateRoutes(
     return { topic: 'route', name: route.name, figure: 'counts', answer: 'outside the scope', reason };
   };
   return {
-    changes: changes.filter(({ question, plan }) => plan !== undefined || late.some(({ name }) => name === question?.name)),
+    changes: changes.filter(({ question, type }) => type === 'plan' || late.some(({ name }) => name === question?.name)),
     questions: late.map(answer),
   };
 }

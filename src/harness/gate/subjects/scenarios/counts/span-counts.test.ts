@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { answerSubject } from '../../../../verdict/gate-questions.ts';
-import { COUNT } from './judge-route.ts';
 import { SpanCounts } from './span-counts.ts';
 
 /** Returns 100 requests with one statement, of which `costly` have 31. */
@@ -29,7 +28,7 @@ test('a loop in a few requests fails, although the mean is within its limit', ()
       base: 1,
       head: 31,
       reason: 'in 14 of 700 requests',
-      first: { ratio: 31 },
+      ratio: 31,
     },
   ]);
   expect(judge(send(0), send(6), { rounds: 1 })).toMatchObject([{ verdict: 'undecided', suspected: true }]);
@@ -68,12 +67,19 @@ test('no loss of evidence lets more statements pass', () => {
 
 test('a row has the requests of the side with fewer, and a ratio even to 0', () => {
   const row = {
-    ...COUNT,
+    type: 'requests',
+    kind: 'scenario',
+    experiment: 'shop',
+    part: 'api',
+    figure: 'GET /cart statements',
+    measure: 'calls',
+    unit: 'per operation',
+    better: 'lower',
     id: 'shop api: GET /cart statements',
     question: { topic: 'scenario', name: 'shop', figure: 'api: GET /cart statements' },
     base: 0,
     head: 9,
-    first: { ...COUNT.first, ratio: 90 },
+    ratio: 90,
   };
   expect([3, 2].flatMap((count) => judge(send(0, 0).slice(0, count), send(0, 9), { rounds: 1 }))).toMatchObject([
     { ...row, verdict: 'slower', singleRequests: 3 },
@@ -83,7 +89,7 @@ test('a row has the requests of the side with fewer, and a ratio even to 0', () 
     { fewSamples: true, remedy: 'Let the load send more of these requests.' },
   ]);
   expect(judge(send(0, 9), send(0, 0))).toEqual([
-    { ...row, verdict: 'faster', base: 9, head: 0, first: { ...COUNT.first, ratio: 0.1 / 9 }, singleRequests: 700 },
+    { ...row, verdict: 'faster', base: 9, head: 0, ratio: 0.1 / 9, singleRequests: 700 },
   ]);
 });
 

@@ -11,14 +11,15 @@ import {
   type Samples,
 } from '../../../../compare/figures/compare-samples.ts';
 import { MIN_COUNT } from '../../../../compare/figures/count-rule.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { JudgedRow, RowName } from '../../../../result/documents/rows.ts';
 import { packSamples, unpackSamples } from '../../../../result/parts/samples.ts';
 import { findLimit } from '../../../lists/count-limits.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { TracedRequest } from '../figures/call-counter.ts';
-import { COUNT, VERDICTS } from './judge-route.ts';
+import { VERDICTS } from './judge-route.ts';
+import { COUNT_MEASURE, nameScenarioRow } from '../scenario-rows.ts';
 
 const QUANTITIES = ['statements', 'calls'] as const;
 type Quantity = (typeof QUANTITIES)[number];
@@ -47,25 +48,32 @@ export class SpanCounts {
   }
 
   /** Returns a row for each count that has changed. */
-  judge(scenario: string, thresholds: readonly Threshold[]): GateSubject[] {
+  judge(scenario: string, thresholds: readonly Threshold[]): JudgedRow[] {
     return [...this.#routes].flatMap(([name, counts]) =>
       QUANTITIES.flatMap((quantity) => {
         const limitFor = findLimit({ topic: 'scenario', name: makeId(scenario, name) }, { quantity }, { scenario, thresholds });
         const question = { topic: 'scenario', name: scenario, figure: makeId(name, quantity) };
-        const row = judgeSamples({ before: counts[quantity].base, after: counts[quantity].head }, limitFor);
-        return row === undefined ? [] : { ...row, id: makeId(scenario, name, quantity), question };
+        const [part, ...route] = name.split(': ');
+        const label = { experiment: makeId(scenario), part, figure: makeId(route.join(': '), quantity) };
+        return (
+          judgeSamples(
+            nameScenarioRow(question, label),
+            { before: counts[quantity].base, after: counts[quantity].head },
+            limitFor,
+          ) ?? []
+        );
       }),
     );
   }
 }
 
-function judgeSamples(samples: Samples, limitFor: LimitRule): Omit<GateSubject, 'id'> | undefined {
+function judgeSamples(name: RowName, samples: Samples, limitFor: LimitRule): JudgedRow | undefined {
   const { before, after } = samples;
   if (after.length === 0 && before.length >= MIN_MISSED_REQUESTS)
     return {
-      ...COUNT,
+      type: 'unmeasured',
+      ...name,
       verdict: 'undecided',
-      singleRequests: 0,
       reason: 'it could not be read in HEAD, although BASE has values for it',
       remedy: 'Make sure that HEAD sends the same spans as BASE.',
     };
@@ -76,13 +84,15 @@ function judgeSamples(samples: Samples, limitFor: LimitRule): Omit<GateSubject, 
   const isOfBoth = risen !== undefined && head <= limitFor(largestOf(before));
   if (isOfBoth && sum(after) / after.length <= limitFor(sum(before) / before.length)) return undefined;
   return {
-    ...COUNT,
+    type: 'requests',
+    ...name,
+    ...COUNT_MEASURE,
     verdict: isCertain ? VERDICTS[findDirection(change, limitFor)] : 'undecided',
     ...(!isCertain && { fewSamples: true, suspected: true, remedy: 'Let the load send more of these requests.' }),
     ...(risen && { reason: describeRisen(risen, after.length) }),
     base,
     head,
-    first: { ...COUNT.first, ratio: Math.max(MIN_COUNT, head) / Math.max(MIN_COUNT, base) },
+    ratio: Math.max(MIN_COUNT, head) / Math.max(MIN_COUNT, base),
     singleRequests: Math.min(before.length, after.length),
   };
 }

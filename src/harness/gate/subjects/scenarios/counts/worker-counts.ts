@@ -7,7 +7,7 @@ import { DISMISSING_REQUESTS, findDirection, type LimitRule } from '../../../../
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountRow } from '../../../../result/documents/rows.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
@@ -16,9 +16,10 @@ import { type Side, SIDES } from '../../benchmarks/paired-round.ts';
 import { type CountedRoute, countRequests, isCompared, pairRoutes, type PassReadings } from './counted-routes.ts';
 import { isFlagged } from './judge-ranges.ts';
 import { type CountContext, judgeRoute, selectWorstOfEach } from './judge-route.ts';
+import { toWorkerOwner } from '../scenario-rows.ts';
 
 export interface JudgedWorker {
-  readonly changes: readonly GateSubject[];
+  readonly changes: readonly CountRow[];
   readonly question: Question;
   /** Present if further single jobs could change the answer. See `Wait`. */
   readonly evidence?: number;
@@ -109,7 +110,7 @@ function judgeJobs(service: string, totals: Totals, held: Question, context: Cou
   const { readings } = context;
   const all = pairJobs(service, readings).filter(isCompared);
   const routes = all.filter((route) => SIDES.some((side) => countCalls(route, side) > 0));
-  const owner = { asked: { topic: 'worker', name: held.name }, name: `jobs of ${service}` };
+  const owner = toWorkerOwner(context.scenario, `jobs of ${service}`);
   const judged = routes.map((route) => ({ route, ...judgeRoute(route, context, { owner }) }));
   const rows = judged.flatMap(({ route, subjects }) => subjects.map((each) => addRoute(each, makeId(route.name))));
   // A change within the limit may be that of the queue's own commands.
@@ -156,7 +157,7 @@ function projectRise(routes: readonly CountedRoute[], readings: PassReadings): n
   return project('head') - project('base');
 }
 
-function addRoute(subject: GateSubject, causedBy: string): GateSubject {
+function addRoute(subject: CountRow, causedBy: string): CountRow {
   const { counted, reason } = subject;
   return {
     ...subject,

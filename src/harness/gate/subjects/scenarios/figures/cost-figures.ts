@@ -9,7 +9,8 @@ import { integrate, type PeriodValue, selectPeriod } from '../../../../observe/c
 import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
 import type { CountedRoute } from '../counts/counted-routes.ts';
-import { type Figure, type FigureRule, MIN_SERVICE_CHANGE, type SideRound } from './figure.ts';
+import { type Figure, type FigureRule, MIN_SERVICE_CHANGE, nameTotal, type SideRound } from './figure.ts';
+import { known } from '../../../../../runtime/assert.ts';
 
 const CPU: FigureRule = { measure: 'cpu', unit: 'ms', better: 'lower', leastChange: MIN_SERVICE_CHANGE };
 /**
@@ -58,17 +59,16 @@ export function costFigures(round: SideRound, counted: readonly CountedRoute[] =
   return [
     ...[...services].flatMap(([service, members]) => resourceFigures(service, members, round, total.perSecond)),
     ...counterFigures(result, total.perSecond),
-    ...[...Map.groupBy(betweenServices, ({ from, to }) => nameTraffic(serviceOf(from), serviceOf(to)))].map(([name, links]) => ({
-      name,
-      rule: links.some(({ from, to }) => isRead(from, to)) ? READ_TRAFFIC : TRAFFIC,
-      value: sum(links, ({ bytes }) => bytes) / total.count,
-    })),
+    // Members of one service are interchangeable, so their traffic is added up.
+    ...[...Map.groupBy(betweenServices, ({ from, to }) => `${serviceOf(from)} ${serviceOf(to)}`).values()].map((links) => {
+      const { from, to } = known(links[0], 'a group has links');
+      return {
+        ...nameTotal(serviceOf(from), `bytes to ${serviceOf(to)} per request`),
+        rule: isRead(from, to) ? READ_TRAFFIC : TRAFFIC,
+        value: sum(links, ({ bytes }) => bytes) / total.count,
+      };
+    }),
   ];
-}
-
-/** Members of one service are interchangeable, so their traffic is added up. */
-export function nameTraffic(from: string, to: string): string {
-  return `${from}: bytes to ${to} per request`;
 }
 
 function resourceFigures(service: string, members: readonly MemberResources[], round: SideRound, perSecond: number): Figure[] {
@@ -86,9 +86,9 @@ function resourceFigures(service: string, members: readonly MemberResources[], r
     return (last.value - from) / ((perSecond * ms) / 1_000);
   });
   return [
-    { name: `${service}: CPU time per request`, rule: CPU, value: (1_000 * Math.max(MIN_CORES, cores)) / perSecond },
-    { name: `${service}: memory`, rule: RESIDENT, value: bytes },
-    { name: `${service}: memory growth per request`, rule: LEAK, value: Math.max(0, growthPerRequest) },
+    { ...nameTotal(service, 'CPU time per request'), rule: CPU, value: (1_000 * Math.max(MIN_CORES, cores)) / perSecond },
+    { ...nameTotal(service, 'memory'), rule: RESIDENT, value: bytes },
+    { ...nameTotal(service, 'memory growth per request'), rule: LEAK, value: Math.max(0, growthPerRequest) },
   ].map((figure) => (Number.isFinite(figure.value) ? figure : { ...figure, value: undefined }));
 }
 

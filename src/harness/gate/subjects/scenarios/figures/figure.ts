@@ -29,6 +29,8 @@ export type FigureRule = Pick<
 export interface Figure {
   /** The metric's id without the name of the scenario. */
   readonly name: string;
+  /** The parts of `name`, for reports. Default: a figure of the whole scenario. */
+  readonly label?: Omit<Metric['label'], 'experiment'>;
   /** The thing that the figure describes, with whose name `name` begins. Default: the whole scenario. */
   readonly about?: {
     readonly topic: 'route' | 'step' | 'threshold';
@@ -46,6 +48,11 @@ export interface Figure {
   readonly ignoredShare?: number;
   /** Whether the figure is a threshold that k6 passes if it has no sample. */
   readonly mayBeEmpty?: boolean;
+}
+
+/** Names a figure that sums up the requests of a service or a fault. */
+export function nameTotal(part: string, figure: string): Pick<Figure, 'name' | 'label'> {
+  return { name: `${part}: ${figure}`, label: { part, figure, isTotal: true } };
 }
 
 /** Describes how the samples of several rounds make one value. */

@@ -62,16 +62,18 @@ test('requests and steps have a median, a tail and a share of failures', () => {
     { topic: 'route', name: 'web: GET', route: { load: 'web', name: 'GET' } },
     { topic: 'step', name: 'web: step pay' },
   ];
+  const label = (about, figure) => ({ load: 'web', part: about.name.slice(5), figure, ...(about === step && { isTotal: true }) });
   expect(requestTimes(result)).toEqual(
     [route, step].flatMap((about) => [
       {
         name: `${about.name} p50`,
+        label: label(about, 'p50'),
         about: { ...about, figure: 'p50' },
         rule: MEDIAN,
         value: 2,
         samples: { count: 9, needed: 5, pooling: { aggregation: { kind: 'med' }, minCount: 1, read: expect.any(Function) } },
       },
-      { name: `${about.name} p95`, about: { ...about, figure: 'p95' }, rule: TAIL, value: 3 },
+      { name: `${about.name} p95`, label: label(about, 'p95'), about: { ...about, figure: 'p95' }, rule: TAIL, value: 3 },
     ]),
   );
   expect(failureShares(result).map(({ name, value, about }) => [name, value, about])).toEqual([

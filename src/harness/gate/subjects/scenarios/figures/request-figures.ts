@@ -8,10 +8,11 @@ import type { ScenarioResult } from '../../../../result/schema.ts';
 import { LatencyHistogram } from '../../../../result/statistics/histogram.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { executorOf } from '../../../../workloads/executors/registry.ts';
-import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, TAIL, TIME } from './figure.ts';
+import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, nameTotal, TAIL, TIME } from './figure.ts';
 import type { GatedRoute } from '../../../../result/parts/routes.ts';
 
-type About = NonNullable<Figure['about']>;
+/** A request or a step of a load. */
+type Named = NonNullable<Figure['about']> & { readonly load: string; readonly part: string };
 
 /** The floor makes no failure at all comparable with some. */
 const FAILURES: FigureRule = {
@@ -53,7 +54,7 @@ export function overallFigures(scenario: ValidScenario, result?: ScenarioResult,
   return [
     ...(open.length > 0 ? [50, ...tailOf(scenario)].map(responseTime) : [throughput]),
     ...scenario.faults.map(({ kind }, at) => ({
-      name: `${kind} ${at + 1}: first write`,
+      ...nameTotal(`${kind} ${at + 1}`, 'first write'),
       rule: TIME,
       value: result?.faults[at]?.firstWriteMs,
     })),
@@ -87,32 +88,34 @@ function tailOf(scenario: ValidScenario): readonly number[] {
 }
 
 /** Returns the rows of the named requests and steps of each load, with the name that the gate gives them. */
-function namedRows(result: ScenarioResult): { readonly label: string; readonly row: RequestRow }[] {
-  return requestRows(result)
-    .filter(({ kind, load, name }) => kind !== 'iteration' && load !== undefined && name !== undefined)
-    .map((row) => ({ label: `${row.load}: ${row.kind === 'step' ? 'step ' : ''}${row.name}`, row }));
+function listNamedRows(result: ScenarioResult): { readonly about: Named; readonly row: RequestRow }[] {
+  return requestRows(result).flatMap((row) => {
+    const { kind, load, name } = row;
+    if (kind === 'iteration' || load === undefined || name === undefined) return [];
+    if (kind === 'step') return { row, about: { topic: 'step', name: `${load}: step ${name}`, load, part: `step ${name}` } };
+    const route = result.routes?.find((each) => each.load === load && (each.isFixed === true || each.name === name));
+    return { row, about: describeRoute(`${load}: ${name}`, route ?? { load, name }) };
+  });
 }
 
-function describeRow(label: string, { kind, load = '', name = '' }: RequestRow, { routes }: ScenarioResult): About {
-  if (kind === 'step') return { topic: 'step', name: label };
-  const route = routes?.find((each) => each.load === load && (each.isFixed === true || each.name === name));
-  return { topic: 'route', name: label, route: route ?? { load, name } };
+function describeRoute(name: string, route: Omit<GatedRoute, 'scenario'>): Named {
+  return { topic: 'route', name, route, load: route.load, part: route.name };
 }
 
-function nameFigure(about: About, figure: string): Pick<Figure, 'name' | 'about'> {
-  return { name: `${about.name} ${figure}`, about: { ...about, figure } };
+function nameFigure({ load, part, ...about }: Named, figure: string): Pick<Figure, 'name' | 'label' | 'about'> {
+  const label = { load, part, figure, ...(about.topic === 'step' && { isTotal: true as const }) };
+  return { name: `${about.name} ${figure}`, label, about: { ...about, figure } };
 }
 
 /** Returns the median of a request that no round has timed yet. @param label its load and operation, such as 'web: GET /' */
-export function expectedMedian(label: string, route?: Omit<GatedRoute, 'scenario'>): Figure {
-  const about = { topic: 'route', name: label, route } as const;
+export function expectedMedian(label: string, route: Omit<GatedRoute, 'scenario'>): Figure {
+  const about = describeRoute(label, route);
   return { ...nameFigure(about, 'p50'), rule: MEDIAN, value: undefined, samples: { count: 0, needed: MIN_SAMPLES } };
 }
 
 export function requestTimes(result: ScenarioResult): Figure[] {
-  return namedRows(result).flatMap(({ label, row }): Figure[] => {
+  return listNamedRows(result).flatMap(({ about, row }): Figure[] => {
     const { responseTime: { p50, p95 } = {}, timed, cells } = row;
-    const about = describeRow(label, row, result);
     // Many pairs of single samples decide sooner than a few pairs of medians.
     const pooling = {
       aggregation: { kind: 'med' },
@@ -132,18 +135,24 @@ export function failureShares(result: ScenarioResult): Figure[] {
     rule: FAILURES,
     value: tried === 0 ? undefined : (100 * failed) / tried,
   });
-  const rows = namedRows(result);
+  const rows = listNamedRows(result);
   const [total] = result.requests ?? [];
   const others = (result.subjects ?? []).filter(({ kind }) => kind === 'check' || kind === 'iteration' || kind === 'connection');
   return [
     ...(total === undefined || rows.length < 2 ? [] : [{ name: 'failures', ...share(total.failed, total.count) }]),
-    ...rows.map(({ label, row }) => ({
+    ...rows.map(({ about, row }) => ({
       ...share(row.failed, row.count),
-      ...nameFigure(describeRow(label, row, result), 'failures'),
+      ...nameFigure(about, 'failures'),
     })),
     ...others.map(({ kind, load, name, periods }) => {
       const { failed, tried } = tally(periods);
-      return { name: `${load}: ${kind} ${name} failures`, ...share(failed, tried) };
+      const label = {
+        load,
+        part: `${kind} ${name}`,
+        figure: 'failures',
+        ...(kind === 'iteration' && { isTotal: true as const }),
+      };
+      return { name: `${load}: ${label.part} failures`, label, ...share(failed, tried) };
     }),
   ];
 }

@@ -28,7 +28,13 @@ test.for([
   [{ kind: 'avg' }, 'm avg', MEDIAN, 1],
 ])('the figure for %j', ([aggregation, name, rule, needed]) => {
   expect(thresholdFigures(own({ aggregation }), true, {})).toEqual([
-    { name, about: { topic: 'threshold', name }, rule: { ...rule, measure: 'time', floor: 0.1 }, samples: { count: 0, needed } },
+    {
+      name,
+      label: { part: 'm', figure: name.slice(2), isTotal: true },
+      about: { topic: 'threshold', name },
+      rule: { ...rule, measure: 'time', floor: 0.1 },
+      samples: { count: 0, needed },
+    },
   ]);
 });
 

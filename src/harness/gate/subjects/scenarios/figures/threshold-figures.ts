@@ -27,6 +27,7 @@ export function thresholdFigures(scenario: ValidScenario, hasTurns: boolean, rou
     const unit = isOnTime(threshold) ? { floor: MIN_TIME_MS } : { unit: 'per operation' as const };
     return {
       name,
+      label: { part: threshold.metric, figure: nameAggregation(aggregation), isTotal: true },
       about: { topic: 'threshold', name },
       rule: { ...(isTail ? TAIL : MEDIAN), ...unit, measure: 'time', better: operator.startsWith('<') ? 'lower' : 'higher' },
       ...('series' in threshold && scenario.script?.isAlone === true && { mayBeEmpty: true }),
@@ -61,7 +62,11 @@ function isOnTime(threshold: AnyThreshold): boolean {
 }
 
 function nameStatistic({ metric, expression: { aggregation } }: AnyThreshold): string {
-  return `${metric} ${aggregation.kind === 'percentile' ? `p(${aggregation.percentile})` : aggregation.kind}`;
+  return `${metric} ${nameAggregation(aggregation)}`;
+}
+
+function nameAggregation(aggregation: Aggregation): string {
+  return aggregation.kind === 'percentile' ? `p(${aggregation.percentile})` : aggregation.kind;
 }
 
 /** A whole run has the value that `run` would judge. A turn is too short for that, so its samples are pooled. */

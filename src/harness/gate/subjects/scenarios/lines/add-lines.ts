@@ -5,7 +5,7 @@ import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { GateCause, IssuingLine } from '../../../../result/documents/causes.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { type ComparedRow, isMeasured } from '../../../../result/documents/rows.ts';
 import { areProfilesOff } from '../../../../run/steps/with-profiler.ts';
 import { findCallSites } from '../../../../survey/call-sites.ts';
 import { followPlan } from '../../../../survey/round-plan.ts';
@@ -48,10 +48,10 @@ export function toLineSource({ experiment, routes = {} }: CountedScenario, { onS
 
 /** Returns the subjects with lines, and adds lines to the scenario's new routes. Its systems must have stopped. */
 export async function addLines(
-  subjects: readonly GateSubject[],
+  subjects: readonly ComparedRow[],
   source: LineSource,
   context: GateContext,
-): Promise<readonly GateSubject[]> {
+): Promise<readonly ComparedRow[]> {
   const { trees, clock, signal } = context;
   if (!existsSync(trees.head.folder)) return subjects;
   let profiled: ProfiledHead | undefined;
@@ -80,11 +80,15 @@ export async function addLines(
     return located;
   };
   for (const route of source.routes?.addedRoutes ?? []) route.findings = await locate(route.findings);
-  const withLines: GateSubject[] = [];
+  const withLines: ComparedRow[] = [];
   for (const subject of subjects) {
-    const { id, verdict, causes, counted } = subject;
-    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${makeId(source.id)} `);
-    withLines.push(isWanted ? { ...subject, causes: await locate(causes, counted?.route) } : subject);
+    const isWanted = isMeasured(subject) && subject.verdict === 'slower' && subject.experiment === makeId(source.id);
+    if (!isWanted || subject.causes === undefined) withLines.push(subject);
+    else
+      withLines.push({
+        ...subject,
+        causes: await locate(subject.causes, subject.type === 'count' ? subject.counted.route : undefined),
+      });
   }
   return withLines;
 }

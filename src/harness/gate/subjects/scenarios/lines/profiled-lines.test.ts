@@ -13,7 +13,7 @@ const repository = new GatedRepository();
 afterAll(() => repository[Symbol.dispose]());
 
 const cause = { kind: 'call', name: 'GET /rates', service: 'bank' };
-const slower = { id: 'shop web: GET /a calls', verdict: 'slower', counted: { route: 'GET /a' }, causes: [cause] };
+const slower = { type: 'count', experiment: 'shop', verdict: 'slower', counted: { route: 'GET /a' }, causes: [cause] };
 const LINE = { file: 'api/shop.py', line: 7, foundBy: 'profile' };
 const UNCLEAR = expect.stringContaining('found none: the profiles of HEAD point to no single line');
 const outside = { ...makeFrame('run'), isInRepository: false };
@@ -46,9 +46,9 @@ test.for([
   ['another route', { counted: { route: 'GET /b' } }, {}, [undefined, 1, UNCLEAR]],
   ['another service', { causes: [{ ...cause, service: 'db' }] }, {}, [undefined, 1, UNCLEAR]],
   ['another call', { causes: [{ ...cause, kind: 'statement', name: 'PING' }] }, {}, [undefined, 1, UNCLEAR]],
-  ['a time', { counted: undefined }, {}, [undefined, 0]],
+  ['a time', { type: 'timed' }, {}, [undefined, 0]],
   ['an accepted row', { verdict: 'accepted' }, {}, [undefined, 0]],
-  ['another scenario', { id: 'shop2 calls' }, {}, [undefined, 0]],
+  ['another scenario', { experiment: 'shop2' }, {}, [undefined, 0]],
   ['no cause', { causes: undefined }, {}, [undefined, 0]],
   ['a function', { causes: [{ kind: 'function' }] }, {}, [undefined, 0]],
   ['no tree', {}, { hasTree: false }, [undefined, 0]],
@@ -63,5 +63,5 @@ test.for([
 test('a row gets its line although a secret is hidden in the name of its scenario', async () => {
   onTestFinished(forgetSecrets);
   rememberSecrets(['shop']);
-  expect(await locate({ ...slower, id: '*** web: GET /a calls' })).toEqual([{ ...LINE, file: 'api/***.py' }, 1]);
+  expect(await locate({ ...slower, experiment: '***' })).toEqual([{ ...LINE, file: 'api/***.py' }, 1]);
 });

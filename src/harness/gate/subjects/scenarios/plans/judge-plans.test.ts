@@ -137,7 +137,7 @@ describe('a bound', () => {
   });
 
   test('gets no row of its own if the route fails for its rows', () => {
-    const rows = [{ verdict: 'slower', counted: { quantity: 'rows', route: 'GET /a' } }];
+    const rows = [{ type: 'count', verdict: 'slower', counted: { quantity: 'rows', route: 'GET /a' } }];
     expect(judge([{ sql: PAGE }], [{ sql: ALL, rows: 500 }], rows).subjects).toEqual([]);
   });
 });

@@ -4,24 +4,24 @@ import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../../telemetry/statement-names.ts';
 import { readSqlShape } from '../../../../links/protocols/sql-shape.ts';
 import type { GateCause, PlanChange } from '../../../../result/documents/causes.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { ComparedRow, PlanRow } from '../../../../result/documents/rows.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { planKey } from '../../../../result/plans/statement-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { PassReadings } from '../counts/counted-routes.ts';
-import { COUNT } from '../counts/judge-route.ts';
 import { type ComparedStatement, compareStatements } from './compare-statements.ts';
 import { listSentStatements, type SentStatement } from './sent-statements.ts';
+import { COUNT_MEASURE, nameScenarioRow } from '../scenario-rows.ts';
 
 export interface JudgedPlans {
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly PlanRow[];
   /** One for each statement that no row names. */
   readonly questions: readonly Question[];
   readonly notes: readonly string[];
 }
 
 interface Loss {
-  readonly lost: NonNullable<GateSubject['plan']>['lost'];
+  readonly lost: PlanRow['plan']['lost'];
   readonly base: SentStatement;
   readonly head: SentStatement;
   readonly change: Omit<PlanChange, 'routes'>;
@@ -32,12 +32,12 @@ const MAX_CAUSES = 3;
 const MAX_NOTED = 3;
 
 /** @param counts the rows of the counts */
-export function judgePlans(scenario: string, readings: PassReadings, counts: readonly GateSubject[]): JudgedPlans {
+export function judgePlans(scenario: string, readings: PassReadings, counts: readonly ComparedRow[]): JudgedPlans {
   const compared = compareStatements(listSentStatements(readings.base), listSentStatements(readings.head));
+  const risen = counts.flatMap((row) => (row.type === 'count' && row.verdict === 'slower' ? row.counted : []));
   // A second row for the same rows would need a second entry in accepted.json.
   const hasRow = ({ lost, head }: Loss): boolean =>
-    lost === 'bound' &&
-    counts.some(({ verdict, counted }) => verdict === 'slower' && counted?.quantity === 'rows' && counted.route === head.route);
+    lost === 'bound' && risen.some(({ quantity, route }) => quantity === 'rows' && route === head.route);
   const losses = compared.flatMap(describeLoss);
   const byRow = Map.groupBy(
     losses.filter((loss) => !hasRow(loss)),
@@ -65,24 +65,24 @@ function describeLoss({ head, outcome }: ComparedStatement): Loss[] {
 }
 
 /** @param losses those of one kind and one table */
-function toSubject(scenario: string, losses: readonly Loss[]): GateSubject[] {
+function toSubject(scenario: string, losses: readonly Loss[]): PlanRow[] {
   const [first] = losses;
   if (first === undefined) return [];
   const { lost } = first;
   const { table } = first.change;
   const causes = [...Map.groupBy(losses, ({ head }) => planKey(head)).values()].flatMap(toCause);
-  const id = makeId(scenario, lost, 'of', table);
+  const label = { experiment: makeId(scenario), part: makeId('table', table), figure: `queries without ${lost}` };
   return [
     {
-      ...COUNT,
-      id,
-      question: { topic: TOPIC, name: id },
+      type: 'plan',
+      ...nameScenarioRow({ topic: TOPIC, name: makeId(scenario, lost, 'of', table) }, label),
+      ...COUNT_MEASURE,
       measure: 'plan',
       verdict: 'slower',
       base: 0,
       head: causes.length,
       // An entry of accepted.json then accepts no more statements than it was written for.
-      first: { ...COUNT.first, ratio: 1 + causes.length },
+      ratio: 1 + causes.length,
       plan: { table, lost },
       causes: causes.sort((a, b) => (b.plan?.routes.length ?? 0) - (a.plan?.routes.length ?? 0)).slice(0, MAX_CAUSES),
     },

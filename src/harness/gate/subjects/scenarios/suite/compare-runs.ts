@@ -1,7 +1,7 @@
 // Chooses the tests that both commits get, and repeats them while a rise is in question.
 
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { JudgedRow, RequestsRow } from '../../../../result/documents/rows.ts';
 import { accept } from '../../../lists/accepted.ts';
 import type { PassReadings } from '../counts/counted-routes.ts';
 import { findCpuSuspects, judgeCpuSuspects } from '../counts/judge-cpu.ts';
@@ -98,7 +98,7 @@ export async function compareSuiteRuns(
   runs: SuiteRuns,
   chosen: ChosenTests,
   context: LoadContext,
-): Promise<GateSubject[]> {
+): Promise<JudgedRow[]> {
   const { thresholds, acceptances, minChangeMs = 0, countsOnly } = context;
   const { base, head, crossed } = chosen;
   const judgeEach = () =>
@@ -111,20 +111,20 @@ export async function compareSuiteRuns(
     });
   const pairSuccesses = (readings: PassReadings) =>
     pairByStatus(readings).filter((route) => (route.head.requests[0]?.status ?? 0) < 400);
-  const isLarge = (rise: Pick<GateSubject, 'base' | 'head'>): boolean =>
-    (rise.head ?? 0) - (rise.base ?? 0) >= Math.max(MIN_CPU_RISE_MS, minChangeMs);
+  const isLarge = (rise: Record<Side, number>): boolean => rise.head - rise.base >= Math.max(MIN_CPU_RISE_MS, minChangeMs);
   let counts = judgeEach().flatMap(({ subjects }) => subjects);
   const timed = countsOnly === true ? [] : pairSuccesses(pairRuns(base, head));
   const suspects = findCpuSuspects(scenario, timed, counts, thresholds)
     .filter(({ record }) => isLarge(record))
     .map((each) => ({ ...each, ...(each.outliers && { outliers: { ...each.outliers, isReplayed: true } }) }));
   const judgeWorkers = () => judgeSuiteWorkers({ scenario, thresholds }, base, head);
-  let cpu: GateSubject[] = [];
+  let cpu: RequestsRow[] = [];
   const needsRepeat = (): boolean => {
     const open = [...counts, ...cpu, ...judgeWorkers()].map((each) => accept(each, acceptances)).filter(isFlagged);
     if (head.length < MAX_RUNS.clear) return open.length > 0 || (suspects.length > 0 && !runs.countsSqlite);
     return (
-      head.length < MAX_RUNS.partial && open.some(({ verdict, counted }) => verdict !== 'slower' || counted?.risen !== undefined)
+      head.length < MAX_RUNS.partial &&
+      open.some((row) => row.verdict !== 'slower' || (row.type === 'count' && row.counted.risen !== undefined))
     );
   };
   while (needsRepeat()) {
@@ -135,9 +135,7 @@ export async function compareSuiteRuns(
     // A repeat that has failed may have stopped before the costly request, so it can confirm a rise, but not clear one.
     const judged = judgeEach().map((each, at) => {
       const isWhole = head[at]?.end.failure === head[0].end.failure;
-      return isWhole
-        ? each
-        : { ...each, routes: new Set(each.subjects.filter(isFlagged).map(({ counted }) => counted?.route ?? '')) };
+      return isWhole ? each : { ...each, routes: new Set(each.subjects.filter(isFlagged).map(({ counted }) => counted.route)) };
     });
     counts = confirmRises(judged);
     if (runs.countsSqlite) continue;
@@ -157,9 +155,9 @@ export async function compareSuiteRuns(
 }
 
 /** If BASE has not got a route from HEAD's tests, those may just have more data. */
-function doubtOtherTests(subject: GateSubject, { crossed }: ChosenTests): GateSubject {
-  const { verdict, counted } = subject;
-  if (crossed === undefined || verdict !== 'slower' || counted === undefined || crossed.counts.has(counted.route)) return subject;
+function doubtOtherTests(subject: JudgedRow, { crossed }: ChosenTests): JudgedRow {
+  if (crossed === undefined || subject.type !== 'count' || subject.verdict !== 'slower') return subject;
+  if (crossed.counts.has(subject.counted.route)) return subject;
   const reason = 'each commit ran its own tests, so the cause may be a test with more data';
   return { ...subject, verdict: 'undecided', suspected: true, reason, remedy: 'Merge the change of the API by itself.' };
 }

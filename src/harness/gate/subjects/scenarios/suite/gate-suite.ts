@@ -4,7 +4,8 @@ import { EXIT, ExpectedError } from '../../../../../runtime/exit-code.ts';
 import { namesInShort, plural } from '../../../../../runtime/numbers.ts';
 import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
 import { capitalise } from '../../../../report/text/layout/phrase.ts';
-import type { GatedScenario, GateSubject } from '../../../../result/documents/gate.ts';
+import type { GatedScenario } from '../../../../result/documents/gate.ts';
+import type { JudgedRow } from '../../../../result/documents/rows.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { RouteTable } from '../../../../result/routes/route-table.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
@@ -15,7 +16,6 @@ import { type GateLists, makeId } from '../../../lists/listed-ids.ts';
 import type { GateContext } from '../../subject-group.ts';
 import { answerLinks, askAboutRoute } from '../counts/count-questions.ts';
 import { pairRoutes } from '../counts/counted-routes.ts';
-import { withoutCounts } from '../counts/judge-counts.ts';
 import type { LineSource } from '../lines/add-lines.ts';
 import type { LoadContext } from '../loads/count-load.ts';
 import { describeNewRoute } from '../loads/new-routes.ts';
@@ -37,9 +37,10 @@ import { BASE_GAP, WITHOUT_BASE_ADVICE } from '../../../trees/base-entry.ts';
 import { accept } from '../../../lists/accepted.ts';
 import { isFlagged } from '../counts/judge-ranges.ts';
 import { selectWorstOfEach } from '../counts/judge-route.ts';
+import { withoutCounts } from '../scenario-rows.ts';
 
 export interface GatedSuite extends LineSource {
-  readonly subjects: readonly GateSubject[];
+  readonly subjects: readonly JudgedRow[];
   readonly answers: readonly Question[];
   readonly summary: GatedScenario;
 }
@@ -168,7 +169,7 @@ function describeChoice({ tests, files }: ChosenTests): string {
 }
 
 /** A rise that moves with these files is either more test data, or a regression in code of the server. */
-function blameFiles(subject: GateSubject, files: readonly string[]): GateSubject {
+function blameFiles(subject: JudgedRow, files: readonly string[]): JudgedRow {
   return {
     ...subject,
     verdict: 'undecided',

@@ -14,7 +14,7 @@ import {
 } from '../../../../compare/figures/compare-samples.ts';
 import { includeDoubtful, type SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountRow } from '../../../../result/documents/rows.ts';
 import { classifyStatus } from '../../../../survey/suite/kept-samples.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import { type CountedRoute, isCompared, listUnreadLinks, pairRoutes, type PassReadings } from '../counts/counted-routes.ts';
@@ -52,14 +52,14 @@ export function pairByStatus({ base, head }: PassReadings): CountedRoute[] {
 }
 
 /** Judges one run of HEAD. */
-export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSubject[] {
+export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): CountRow[] {
   const context = { ...rules, readings, unreadLinks: listUnreadLinks(readings) };
   const openings = readings.base.single.flatMap((request) => listNewConnections(request));
   const judge = (route: CountedRoute, base: readonly SingleRequest[], head: readonly SingleRequest[]) =>
     judgeRoute({ ...route, base: { ...route.base, requests: base }, head: { ...route.head, requests: head } }, context, {
       compare,
     }).subjects.map((each) => withoutUsualCauses(each, base));
-  const subjects = pairByStatus(readings).flatMap((route): GateSubject[] => {
+  const subjects = pairByStatus(readings).flatMap((route): CountRow[] => {
     const lowest = route.base.requests;
     const highest = lowest.map(includeDoubtful);
     const hasOpened = lowest.some((each) => listNewConnections(each).length > 0);
@@ -84,15 +84,15 @@ function withoutLateCalls(request: SingleRequest): SingleRequest {
 }
 
 /** Ids and dates change the size of a response, which few requests cannot tell from a real change. */
-function isChanceOfSize({ verdict, unit, counted }: GateSubject): boolean {
+function isChanceOfSize({ verdict, unit, counted }: CountRow): boolean {
   return verdict === 'same' && unit === 'bytes' && (counted?.requests ?? 0) < MIN_FOR_TYPICAL;
 }
 
 /** Keeps the rises that all runs have, as far as they have sent the route. @param runs the subjects and the routes of each run */
 export function confirmRises(
-  runs: readonly { readonly subjects: readonly GateSubject[]; readonly routes: ReadonlySet<string> }[],
-): GateSubject[] {
-  return (runs[0]?.subjects ?? []).flatMap((subject): GateSubject[] => {
+  runs: readonly { readonly subjects: readonly CountRow[]; readonly routes: ReadonlySet<string> }[],
+): CountRow[] {
+  return (runs[0]?.subjects ?? []).flatMap((subject): CountRow[] => {
     if (!isFlagged(subject)) return [subject];
     const { route = '' } = subject.counted ?? {};
     const witnesses = runs.filter(({ routes }) => routes.has(route));
@@ -154,7 +154,7 @@ function findRiseOfRank({ before, after }: Samples, limitFor: LimitRule): Sample
 }
 
 /** The median of unlike requests jumps with one retry, so a count that some request of BASE has too explains no rise. */
-function withoutUsualCauses(subject: GateSubject, base: readonly SingleRequest[]): GateSubject {
+function withoutUsualCauses(subject: CountRow, base: readonly SingleRequest[]): CountRow {
   const isUsual = ({ name, unit, head }: GateCause): boolean =>
     base.some(
       ({ calls }) =>

@@ -6,15 +6,14 @@ import { formatCount } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { MIN_LOOP_CALLS } from '../../../../observe/calls/loop-length.ts';
-import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { JudgedRow } from '../../../../result/documents/rows.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
-import { nameCount } from '../../../../result/shown-names.ts';
 import { findLimit } from '../../../lists/count-limits.ts';
-import { makeId } from '../../../lists/listed-ids.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import { COUNT, selectWorstOfEach } from '../counts/judge-route.ts';
+import { selectWorstOfEach } from '../counts/judge-route.ts';
 import type { SuiteRules } from './judge-suite.ts';
 import type { SuiteRun } from './suite-runs.ts';
+import { COUNT_MEASURE, nameOwnedRow, toWorkerOwner } from '../scenario-rows.ts';
 
 /** A smaller rise of a total may be that of a repeated test. */
 const MIN_RISE = 15;
@@ -25,7 +24,7 @@ interface WorkerRuns {
   readonly head: readonly SuiteRun[];
 }
 
-export function judgeSuiteWorkers(rules: SuiteRules, base: readonly SuiteRun[], head: readonly SuiteRun[]): GateSubject[] {
+export function judgeSuiteWorkers(rules: SuiteRules, base: readonly SuiteRun[], head: readonly SuiteRun[]): JudgedRow[] {
   const serving = new Set(
     [...base, ...head].flatMap(({ reading }) =>
       reading.single.flatMap(({ service, calls, doubtful }) => [service, ...[...calls, ...doubtful].map(({ from }) => from)]),
@@ -51,7 +50,7 @@ function compareRuns({ base, head }: WorkerRuns, measure: (run: SuiteRun) => num
   return { base: largestOf(base.map(measure)), head: Math.min(...head.map(measure)) };
 }
 
-function judgeLoops(rules: SuiteRules, runs: WorkerRuns): GateSubject[] {
+function judgeLoops(rules: SuiteRules, runs: WorkerRuns): JudgedRow[] {
   const { service } = runs;
   const listStreaks = ({ streaks }: SuiteRun) =>
     [...streaks.values()].filter(({ from, kind }) => from === service && kind === 'statement');
@@ -62,26 +61,25 @@ function judgeLoops(rules: SuiteRules, runs: WorkerRuns): GateSubject[] {
   const vanished = before.filter((each) => !after.some(({ name }) => name === each.name)).map(({ length }) => length);
   const route = `jobs of ${service}`;
   const quantity = 'repeated statements';
-  const question = { topic: 'worker', name: makeId(rules.scenario, route) };
-  const figure = nameCount(quantity, undefined);
-  return after.flatMap((streak): GateSubject[] => {
+  const owner = toWorkerOwner(rules.scenario, route);
+  return after.flatMap((streak): JudgedRow[] => {
     const key = callKey(streak);
     const { base, head } = compareRuns(runs, ({ streaks }) => streaks.get(key)?.length ?? 0);
-    const limit = findLimit(question, { quantity }, rules)(Math.max(base || largestOf(vanished), usual));
+    const limit = findLimit(owner.asked, { quantity }, rules)(Math.max(base || largestOf(vanished), usual));
     if (head < MIN_LOOP_CALLS.workerStreak || head <= limit) return [];
     const total = compareRuns(runs, (run) => countCalls(run, service, key));
     // A backlog makes longer streaks of the same calls.
     if (total.head - total.base < head - base) return [];
     return [
       {
-        ...COUNT,
-        id: `${question.name} ${figure}`,
-        question: { ...question, figure },
+        type: 'count',
+        ...nameOwnedRow(owner, quantity),
+        ...COUNT_MEASURE,
         verdict: 'slower',
         reason: 'the longest series of this query in the worker',
         base,
         head,
-        first: { ...COUNT.first, ratio: head / Math.max(1, base) },
+        ratio: head / Math.max(1, base),
         counted: { route, quantity, requests: runs.head.length, limit },
         causes: [{ kind: 'statement', name: streak.name, service: streak.to, unit: 'calls', base, head }],
       },
@@ -89,15 +87,15 @@ function judgeLoops(rules: SuiteRules, runs: WorkerRuns): GateSubject[] {
   });
 }
 
-function judgeTotal({ scenario }: SuiteRules, runs: WorkerRuns): GateSubject[] {
+function judgeTotal({ scenario }: SuiteRules, runs: WorkerRuns): JudgedRow[] {
   const { service } = runs;
   const durationMs = compareRuns(runs, (run) => run.durationMs);
   // A worker's polls grow with the length of the run.
   const stretch = Math.max(1, durationMs.head / durationMs.base);
   const { base, head } = compareRuns(runs, (run) => countCalls(run, service));
   if (head <= Math.max(countLimit('statements', stretch * base), base + MIN_RISE)) return [];
-  const question = { topic: 'worker', name: makeId(scenario, service), figure: 'calls' };
+  const name = nameOwnedRow(toWorkerOwner(scenario, service), 'calls');
   const reason = `${service} made ${formatCount(head)} queries and calls outside requests, against ${formatCount(base)} in BASE`;
   const remedy = 'To count each job, gate a load that causes those jobs, such as --url or --script.';
-  return [{ ...COUNT, id: `${question.name} calls`, question, verdict: 'undecided', suspected: true, reason, remedy }];
+  return [{ type: 'unmeasured', ...name, verdict: 'undecided', suspected: true, reason, remedy }];
 }

@@ -8,7 +8,12 @@ import type { CountedRoute } from '../counts/counted-routes.ts';
 import { pairRoutes } from '../counts/counted-routes.ts';
 
 export const ASKED = { topic: 'route', name: 'shop web: GET /a', route: { scenario: 'shop', load: 'web', name: 'GET /a' } };
-export const NO_ROUNDS = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
+
+/** Returns the fields that name a figure of the default route. */
+export function nameOf(figure: string) {
+  const label = { experiment: 'shop', load: 'web', part: 'GET /a', figure };
+  return { kind: 'scenario', id: `${ASKED.name} ${figure}`, question: { ...ASKED, figure }, ...label };
+}
 
 /** Returns a reading in which all successful requests were alone. */
 export function readingOf(sent: readonly SingleRequest[], more = {}): SurveyReading {
