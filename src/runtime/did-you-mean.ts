@@ -19,13 +19,15 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
 }
 
 /**
- * Returns the name that is nearest to a name of several words. A longer name with all those words comes first, however many letters
- * it adds: 'POST /graphql GetCart' is the nearest to 'POST /graphql'.
+ * Returns the name that is nearest to a name of several words. Unless only one letter differs, a longer name with all those
+ * words comes first: 'POST /graphql GetCart' is the nearest to 'POST /graphql'.
  */
 export function findNearestName(name: string, candidates: readonly string[]): string | undefined {
+  const similar = closest(name, candidates);
+  if (similar !== undefined && editDistance(name, similar) <= 1) return similar;
   const words = name.split(' ');
   const longer = candidates.filter((candidate) => words.every((word) => candidate.split(' ').includes(word)));
-  return longer.toSorted((a, b) => a.length - b.length)[0] ?? closest(name, candidates);
+  return longer.toSorted((a, b) => a.length - b.length)[0] ?? similar;
 }
 
 /** Like `didYouMean`, for a name of several words. */

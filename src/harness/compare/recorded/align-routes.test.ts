@@ -31,15 +31,19 @@ function resultOf(...sent: (readonly [path: string, operation?: string])[]): Sce
   return { ...(sampleRun().scenarios[0] as ScenarioResult), routes, steps, requests };
 }
 
-const older = { ...resultOf(['/graphql'], ['/items/red-mug'], ['/items/tea-pot']), routes: undefined };
-const newer = resultOf(['/graphql', 'Cart'], ['/graphql', 'Viewer'], ['/graphql', 'Catalog'], ['/items/:slug']);
+const unlearned = resultOf(['/items/red-mug'], ['/items/tea-pot'], ['/items/big-cup']);
+const learned = resultOf(['/items/:slug']);
 
-test('a result without records is compared with the joined rows of a newer one', () => {
-  expect(compareScenario(older, newer, undefined, undefined)).toMatchObject({ onlyInBase: [], onlyInHead: [] });
-  expect(alignRoutes(newer, older).requests?.[0]).toMatchObject({ name: 'POST /graphql', count: 3, responseTime: { p50: 2 } });
+test('the rows of slugs are joined if the other result has one row for them', () => {
+  expect(compareScenario(unlearned, learned, undefined, undefined)).toMatchObject({ onlyInBase: [], onlyInHead: [] });
+  expect(alignRoutes(unlearned, learned).requests?.[0]).toMatchObject({
+    name: 'POST /items/:slug',
+    count: 3,
+    responseTime: { p50: 2 },
+  });
 });
 
-test('between two newer results, a new operation is a new row', () => {
+test('a new operation is a new row', () => {
   const head = resultOf(['/graphql'], ['/graphql', 'Cart']);
   expect(alignRoutes(head, resultOf(['/graphql']))).toBe(head);
 });

@@ -210,13 +210,8 @@ test('each step has a name of its own, GraphQL is checked unless it failed, and 
       { body: [JSON_TYPE, '{"query":"{ cart }","variables":{"id":9007199254740995}}'], answer: '{"errors":[{}]}' },
     ],
   );
-  expect([...source.matchAll(/name: '([A-Z].*?)'/g)].map(([, name]) => name)).toEqual([
-    'GET /index.php edit',
-    'GET /index.php history',
-    'GET /index.php history #2',
-    'POST /graphql Add',
-    'POST /graphql cart',
-  ]);
+  // The other requests have names of their own by default.
+  expect([...source.matchAll(/name: '([A-Z].*?)'/g)].map(([, name]) => name)).toEqual(['GET /index.php history #2']);
   expect(lines[3]).toContain('variables: { n: 9007199254740993n } }, redirects: 0, graphql: true');
   expect(lines[4]).toContain('required(graphqlReply.json({ bigint: true })?.data?.id');
   expect(lines[4]).not.toContain('graphql: true');

@@ -37,7 +37,9 @@ test('a rare route that the budget leaves open does not pass, unless the gap is 
   expect(screenOf((await withGap('shop web: r0')).gate)).toMatch(/\(exit code 0\)[^]*Undecided, but accepted: 1 route/);
   expect((await withGap('web: r0')).exit.code).toBe(0);
   expect((await withGap('shop web: r1')).exit.code).toBe(96);
-  expect((await withGap('shop web: ro')).gate.unmatched).toEqual([{ file: 'accepted.json', benchmark: 'shop web: ro' }]);
+  expect((await withGap('shop web: ro')).gate.unmatched).toEqual([
+    { file: 'accepted.json', benchmark: 'shop web: ro', nearest: expect.stringMatching(/^shop web: r\d$/) },
+  ]);
   expect((await withGap('shop web: r0', { head: { ...RARE, slowdown: 1.8 }, budgetMs: 80_000 })).exit.code).toBe(96);
 });
 

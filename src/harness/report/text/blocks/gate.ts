@@ -1,7 +1,7 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds, formatPercent, plural, namesInShort } from '../../../../runtime/numbers.ts';
+import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { digestLegend, findDigest } from './digest-legend.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
