@@ -1,4 +1,4 @@
-// Compares a count, such as the queries of a route, between the single requests of BASE and those of HEAD.
+// The statistics for values of single requests, if BASE and HEAD got different requests. compare-counts.ts has the rule that uses them.
 
 import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
 import { plural } from '../../../runtime/numbers.ts';
@@ -48,9 +48,9 @@ export const MIN_MISSED_REQUESTS = 10;
 export function findDirection(
   { base, head }: Pick<SampleChange, 'base' | 'head'>,
   limitFor: LimitRule,
-): 'more' | 'fewer' | 'same' {
-  if (head > limitFor(base)) return 'more';
-  return base > limitFor(head) ? 'fewer' : 'same';
+): 'slower' | 'faster' | 'same' {
+  if (head > limitFor(base)) return 'slower';
+  return base > limitFor(head) ? 'faster' : 'same';
 }
 
 export function compareSamples(samples: Samples, limitFor: LimitRule): SampleComparison {

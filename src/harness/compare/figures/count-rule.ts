@@ -38,6 +38,11 @@ export function countLimit(quantity: CountedQuantity, base: number): number {
   return Math.max(base * factor, base + allowance);
 }
 
+/** Returns the highest count that no new loop could explain, however large the count of BASE is. */
+export function limitLoop(base: number): number {
+  return base + FEW_CALLS;
+}
+
 /**
  * Returns the statements or calls that account for the change of a count. Rows explain response bytes.
  * @param direction 1 if the count rose, and -1 if it fell

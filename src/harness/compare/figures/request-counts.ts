@@ -17,6 +17,8 @@ const SIZE_NOISE = 0.1;
 /** A mean over all requests varies with their mix. */
 const CALL_NOISE = 0.5;
 
+const WORDS = { slower: 'more', faster: 'fewer', same: 'same' } as const;
+
 export type RecordedChange = Pick<RequestComparison, 'base' | 'head' | 'verdict' | 'reason'>;
 
 /** Both values are in percent. */
@@ -48,7 +50,7 @@ export function compareRecorded(
   const overlaps = quantileOf(after, 0) <= largestOf(before) && quantileOf(before, 0) <= largestOf(after);
   const highest = findDirection({ base: largestOf(before), head: largestOf(after) }, limitFor);
   if (change?.isCertain !== true && overlaps && highest === 'same') return { base, head, verdict: 'same' };
-  const verdict = findDirection({ base, head }, limitFor);
+  const verdict = WORDS[findDirection({ base, head }, limitFor)];
   const noise = quantity === 'statements' || quantity === 'calls' ? CALL_NOISE : Math.max(CALL_NOISE, SIZE_NOISE * base);
   return { base, head, verdict: verdict === 'same' && Math.abs(head - base) > noise ? 'changed' : verdict };
 }

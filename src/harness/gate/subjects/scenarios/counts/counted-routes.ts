@@ -1,18 +1,14 @@
 // Pairs the single requests of both sides by route, and counts the totals of each request.
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
-import { findCountCauses } from '../../../../compare/figures/count-rule.ts';
-import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
-import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
-import { REQUEST_COUNTS, summariseRoute } from '../../../../observe/calls/route-calls.ts';
-import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
+import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
+import { type Call, isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { PlanBook } from '../../../../result/plans/statement-plan.ts';
 import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import { type CountSamples, selectRisen } from './count-samples.ts';
 import { addAsRoundTrips } from './unread-links.ts';
 
 export interface PassReading extends SurveyReading {
@@ -64,10 +60,16 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
       .map(linkName)
       .filter((link) => !isPartlyRead(link)),
   );
+  const splitCalls = (calls: readonly Call[]) =>
+    Object.groupBy(
+      calls.filter((call) => !gaps.some((gap) => isMissed(call, gap))),
+      (call) => (unreadLinks.has(linkName(call)) ? 'unread' : 'read'),
+    );
   const toComparable = (request: SingleRequest): SingleRequest => {
-    const linked = request.calls.filter((call) => !gaps.some((gap) => isMissed(call, gap)));
-    const { read = [], unread = [] } = Object.groupBy(linked, (call) => (unreadLinks.has(linkName(call)) ? 'unread' : 'read'));
-    return { ...request, calls: read, unread: addAsRoundTrips(request.unread, unread) };
+    const own = splitCalls(request.calls);
+    const doubtful = splitCalls(request.doubtful);
+    const unread = addAsRoundTrips(request.unread, own.unread ?? [], doubtful.unread ?? []);
+    return { ...request, calls: own.read ?? [], doubtful: doubtful.read ?? [], unread };
   };
   const index = (reading: SurveyReading) => {
     const [all, alone] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
@@ -111,23 +113,13 @@ export function isMuchSlower(route: CountedRoute): boolean {
   return countRequests(route) >= MIN_REQUESTS && [0, 0.5].every((share) => timeAt('head', share) > 2 * timeAt('base', share));
 }
 
-export function sampleTotals({ base, head }: CountedRoute): CountSamples[] {
-  return COUNTED_QUANTITIES.map((quantity) => {
-    const valueOf = REQUEST_COUNTS[quantity];
-    const measured = head.requests.filter((request) => valueOf(request) !== undefined);
-    return {
-      quantity,
-      before: base.requests.flatMap((request) => valueOf(request) ?? []),
-      after: measured.flatMap((request) => valueOf(request) ?? []),
-      explain(change) {
-        // The costly requests of HEAD are set against those of BASE, so that a branch of both commits is not blamed.
-        const alike = change.risen === undefined ? base.requests : base.requests.filter((each) => valueOf(each) === change.base);
-        const direction = Math.sign(change.head - change.base);
-        return {
-          ...change,
-          causes: findCountCauses(summariseRoute(alike), summariseRoute(selectRisen(measured, change)), quantity, direction),
-        };
-      },
-    };
-  });
+/** Returns the route as if all its doubtful calls were its own. Without any, that is `route` itself. */
+export function withDoubtfulCalls(route: CountedRoute): CountedRoute {
+  const { base, head } = route;
+  if (![...base.requests, ...head.requests].some(isInDoubt)) return route;
+  return withRequests(route, base.requests.map(includeDoubtful), head.requests.map(includeDoubtful));
+}
+
+export function withRequests(route: CountedRoute, base: readonly SingleRequest[], head: readonly SingleRequest[]): CountedRoute {
+  return { ...route, base: { ...route.base, requests: base }, head: { ...route.head, requests: head } };
 }

@@ -136,7 +136,7 @@ test.for<[Behaviour, Behaviour, ...string[]]>([
   [{ doubtful: 12 }, { items: 8, doubtful: 12 }, 'statements 1 9 slower'],
   [{ doubtful: 1 }, { items: 8, doubtful: 12 }, 'statements 1 9 slower'],
   [{ doubtful: 12 }, { items: 8 }, 'statements 1 9 undecided'],
-  [{ items: 20, doubtful: 1 }, { doubtful: 1 }, 'statements 21 2 faster'],
+  [{ items: 20, doubtful: 1 }, { doubtful: 1 }, 'statements 21 1 faster'],
   [{ items: 20 }, { tls: { roundTrips: 22 } }],
   [{}, { tls: { roundTrips: 32 } }, 'round trips 2 32 slower'],
   [{ tls: { roundTrips: 2 } }, { items: 30 }, 'round trips 2 32 slower'],

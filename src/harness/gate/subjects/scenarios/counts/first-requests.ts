@@ -20,8 +20,8 @@ import {
   pairRoutes,
   type PassReadings,
 } from './counted-routes.ts';
-import { isFlagged } from './judge-ranges.ts';
 import { type CountContext, judgeRoute } from './judge-route.ts';
+import { isFlagged } from './worst-rows.ts';
 
 export interface FirstRequestVerdict {
   /** Has the requests of the replays if there are enough, and otherwise those of the warm-up. */

@@ -1,7 +1,7 @@
 // Turns a pass of single requests into subjects of the gate's result.
 
 import { DISMISSING_REQUESTS, MIN_MISSED_REQUESTS } from '../../../../compare/figures/compare-samples.ts';
-import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
+import { includeDoubtful, MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import type { IterationAddress } from '../../../../workloads/action.ts';
 import { judgePairs } from './judge-pairs.ts';
@@ -22,11 +22,12 @@ import {
   type PassReading,
   type PassReadings,
 } from './counted-routes.ts';
-import { isFlagged, isOpenRange, judgeRanges } from './judge-ranges.ts';
-import { type CountContext, describeUnreadLink, judgeRoute, selectWorstOfEach } from './judge-route.ts';
+import { type CountContext, judgeRoute } from './judge-route.ts';
 import { judgeWorkers } from './worker-counts.ts';
 import { judgePlans } from '../plans/judge-plans.ts';
 import { ALL_FAIL, nameOwnedRow, toRouteOwner } from '../scenario-rows.ts';
+import { isFlagged, selectWorstOfEach } from './worst-rows.ts';
+import { describeUnreadLink } from './unread-links.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
@@ -91,7 +92,9 @@ export function judgeCounts(scenario: string, all: PassReadings, thresholds: rea
     selectRequests(all, ({ isReplay }) => isReplay === true),
     (reading) => reading,
   );
-  const judged = judgeRoutes(routes.filter(isCompared), context)
+  const judged = routes
+    .filter(isCompared)
+    .map((route) => judgePacedRequests(route, context))
     .map((each) => addSuspicion(each, rough, context))
     .map((each) => addPairs(each, rough, replayed, { ...context, readings: all }));
   const ofFirst = judgeFirstRequests(context, all, replayed);
@@ -153,7 +156,7 @@ function selectRequests(readings: PassReadings, isWanted: (request: SentRequest)
 
 /** Requests are new evidence until there are enough to dismiss an outlier. After that, only costly requests are. */
 function describeDoubt({ route, subjects, replay }: RouteVerdict): OpenRoute {
-  const risen = subjects.flatMap(({ counted }) => counted?.risen ?? []);
+  const risen = subjects.flatMap(({ counted }) => counted.risen ?? []);
   return { route, replay, evidence: Math.min(countRequests(route), DISMISSING_REQUESTS) + sum(risen) };
 }
 
@@ -172,30 +175,16 @@ function indexRoutes({ base, head }: PassReadings, edit: (reading: SurveyReading
   return new Map(pairRoutes({ base: edit(base), head: edit(head) }).map((route) => [routeKey(route), route]));
 }
 
-function addDoubtful(reading: SurveyReading): SurveyReading {
-  return { ...reading, single: reading.single.map(includeDoubtful) };
-}
-
 function addUnpaced(reading: SurveyReading): SurveyReading {
   const { sent = [], single = [] } = reading.unpaced ?? {};
-  return { ...reading, sent: [...reading.sent, ...sent], single: [...addDoubtful(reading).single, ...single] };
+  return { ...reading, sent: [...reading.sent, ...sent], single: [...reading.single, ...single].map(includeDoubtful) };
 }
 
-function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): RouteVerdict[] {
-  const { readings } = context;
-  const open = new Set([...readings.base.single, ...readings.head.single].filter(isInDoubt).map(routeKey));
-  const highest = open.size === 0 ? undefined : indexRoutes(readings, addDoubtful);
-  return routes.map((route) => {
-    const withAll = open.has(routeKey(route)) ? highest?.get(routeKey(route)) : undefined;
-    const { subjects, hasOutlier } = withAll === undefined ? judgeRoute(route, context) : judgeRanges(route, withAll, context);
-    const mayClose = (each: CountRow): boolean => !isOpenRange(each) || countRequests(route) < MAX_DOUBTED_REQUESTS;
-    return {
-      route,
-      subjects,
-      hasOutlier,
-      isDoubtful: hasOutlier || subjects.some((each) => each.fewSamples === true && mayClose(each)),
-    };
-  });
+function judgePacedRequests(route: CountedRoute, context: CountContext): RouteVerdict {
+  const { subjects, hasOutlier } = judgeRoute(route, context);
+  const staysOpen = ({ counted }: CountRow): boolean =>
+    counted.isOpen === true && counted.risen === undefined && countRequests(route) >= MAX_DOUBTED_REQUESTS;
+  return { route, subjects, hasOutlier, isDoubtful: hasOutlier || subjects.some((row) => row.fewSamples && !staysOpen(row)) };
 }
 
 /** A request without pauses also has the calls of timers and of the request before it, so it can only raise a suspicion. */
@@ -221,19 +210,8 @@ function addPairs(
 ): RouteVerdict {
   const { route, subjects } = verdict;
   if (subjects.some((each) => each.verdict === 'slower')) return verdict;
-  const withRequests = (base: readonly SingleRequest[], head: readonly SingleRequest[]): CountedRoute => ({
-    ...route,
-    base: { ...route.base, requests: base },
-    head: { ...route.head, requests: head },
-  });
   const key = routeKey(route);
-  const pairs = judgePairs(rough.get(key) ?? route, replayed.get(key), context.readings, (base, head) => {
-    // A call that may be a timer's counts for BASE, and not for HEAD. A row that fails then shows the ranges.
-    const highest = withRequests(base.map(includeDoubtful), head.map(includeDoubtful));
-    const atBest = judgeRoute(withRequests(highest.base.requests, head), context).subjects;
-    if (!atBest.some((each) => each.verdict === 'slower')) return atBest;
-    return judgeRanges(withRequests(base, head), highest, context).subjects;
-  });
+  const pairs = judgePairs(rough.get(key) ?? route, replayed.get(key), context);
   switch (pairs.kind) {
     case 'proven':
       return {

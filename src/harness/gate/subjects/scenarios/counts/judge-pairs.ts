@@ -11,8 +11,9 @@ import type { CountRow } from '../../../../result/documents/rows.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { chooseReplay, countRoundTrips, inputKey } from '../../../../survey/replays.ts';
 import type { IterationAddress } from '../../../../workloads/action.ts';
-import type { CountedRoute, PassReadings } from './counted-routes.ts';
-import { isFlagged } from './judge-ranges.ts';
+import { type CountedRoute, withRequests } from './counted-routes.ts';
+import { isFlagged } from './worst-rows.ts';
+import { type CountContext, judgeRoute } from './judge-route.ts';
 
 export type PairVerdict =
   | { readonly kind: 'proven'; readonly subjects: readonly CountRow[] }
@@ -21,8 +22,6 @@ export type PairVerdict =
   | { readonly kind: 'unconfirmed'; readonly subjects: readonly CountRow[] }
   /** No pair differs, or replays cannot decide. The statistics of new iterations do that. */
   | { readonly kind: 'no proof' };
-
-type RequestJudge = (base: readonly SingleRequest[], head: readonly SingleRequest[]) => readonly CountRow[];
 
 interface Pair {
   readonly base: SingleRequest;
@@ -34,19 +33,14 @@ interface Pair {
 /**
  * @param first the route in new iterations, with or without pauses
  * @param again the route in replays, with pauses
- * @param judge judges some requests of the route
  */
-export function judgePairs(
-  first: CountedRoute,
-  again: CountedRoute | undefined,
-  readings: PassReadings,
-  judge: RequestJudge,
-): PairVerdict {
+export function judgePairs(first: CountedRoute, again: CountedRoute | undefined, context: CountContext): PairVerdict {
+  const { readings } = context;
   const pairs = listPairs(first);
   // If HEAD is also much cheaper for some inputs, the systems have different data, or their counts do not follow from the input.
   if (pairs.some(({ base, head }) => countRoundTrips(base) > countLimit('round trips', countRoundTrips(head))))
     return { kind: 'no proof' };
-  const risen = pairs.filter((pair) => mayHaveRisen(pair) && judge([pair.base], [pair.head]).some(isFlagged));
+  const risen = pairs.filter((pair) => mayHaveRisen(pair) && listRises([pair], first, context).length > 0);
   const repeated = Map.groupBy(again === undefined ? [] : listPairs(again), identify);
   const untried: Pair[] = [];
   const refuted: Pair[] = [];
@@ -56,10 +50,7 @@ export function judgePairs(
       untried.push(pair);
       continue;
     }
-    const subjects = judge(
-      replays.map(({ base }) => base),
-      replays.map(({ head }) => head),
-    ).filter(({ verdict }) => verdict === 'slower');
+    const subjects = listRises(replays, first, context).filter(({ verdict }) => verdict === 'slower');
     if (subjects.length > 0) return { kind: 'proven', subjects: subjects.map((each) => addInput(each, pair, replays.length)) };
     refuted.push(pair);
   }
@@ -69,19 +60,23 @@ export function judgePairs(
   const wanted = open.map(({ head }) => head);
   const replay = chooseReplay(wanted, readings.base) && chooseReplay(wanted, readings.head);
   if (replay !== undefined) return { kind: 'needs a replay', replay };
-  return judgeWithoutReplays(open, first, readings, judge);
+  return judgeWithoutReplays(open, first, context);
+}
+
+/** Returns the counts that have risen in every one of some plays of the same request. */
+function listRises(plays: readonly Pair[], route: CountedRoute, context: CountContext): CountRow[] {
+  const inBase = plays.map(({ base }) => base);
+  const inHead = plays.map(({ head }) => head);
+  const { subjects } = judgeRoute(withRequests(route, inBase, inHead), context, { isRepeated: true });
+  return subjects.filter((row) => isFlagged(row) && row.counted.isOpen !== true && row.counted.risen === undefined);
 }
 
 /**
  * Statistics would dismiss a few costly requests among many. They stay a doubt if no timer explains them, and BASE has nothing
  * like them. One is enough if the system has refused its replay. A replay that did less speaks against it, so it then takes two.
  */
-function judgeWithoutReplays(
-  open: readonly Pair[],
-  route: CountedRoute,
-  readings: PassReadings,
-  judge: RequestJudge,
-): PairVerdict {
+function judgeWithoutReplays(open: readonly Pair[], route: CountedRoute, context: CountContext): PairVerdict {
+  const { readings } = context;
   const ofTimers = new Set([...(readings.base.idleCalls ?? []), ...(readings.head.idleCalls ?? [])]);
   const withoutTimers = (request: SingleRequest): SingleRequest => ({
     ...request,
@@ -95,11 +90,12 @@ function judgeWithoutReplays(
   const cause = isRefused(shown) ? 'the system refused its replay, as on a unique key' : 'replays did not repeat that';
   const doubt = {
     verdict: 'undecided',
+    fewSamples: true,
     suspected: true,
     reason: `${plural(costly.length, 'request')} of ${route.head.requests.length} cost that much, as in iteration ${shown.head.address?.iteration}, and ${cause}`,
     remedy: 'Let the load send such an input in every iteration.',
   } as const;
-  const subjects = judge([shown.base], [shown.head]).filter(isFlagged);
+  const subjects = listRises([shown], route, context);
   return { kind: 'unconfirmed', subjects: subjects.map((each) => ({ ...each, ...doubt })) };
 }
 

@@ -12,10 +12,10 @@ import {
 import { nameOf, pairOf, readingOf, withQueries } from '../testing/counted.ts';
 import { listUnreadLinks, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
-import { selectWorstOfEach } from './judge-route.ts';
-import { sampleRepeatedCalls } from './repeated-calls.ts';
-import { sampleStatementBytes } from './statement-bytes.ts';
-import { sampleUnreadTraffic } from './unread-links.ts';
+import { findLoopCounters } from './repeated-calls.ts';
+import { findStatementByteCounters } from './statement-bytes.ts';
+import { makeUnreadCounters } from './unread-links.ts';
+import { selectWorstOfEach } from './worst-rows.ts';
 
 function judge(base, head, { thresholds = [], ...more } = {}) {
   return judgeCounts('shop', { base: readingOf(base, more), head: readingOf(head, more) }, thresholds);
@@ -35,6 +35,11 @@ const rowOf = (figure, quantity, base, head, counted, more) => ({
   counted: { route: 'GET /a', quantity, requests: 3, ...counted },
   ...more,
 });
+/** Returns the counters that `find` has for a route, each with its samples. */
+const countWith = (find, route) =>
+  find(route).map((counter) => ({ ...counter, ...counter.count(route), explain: (change) => counter.explain(change, route) }));
+const countUnread = (before, after) =>
+  countWith(() => makeUnreadCounters(TO_DB, { base: readingOf([]), head: readingOf([]) }), pairOf(before, after));
 const causeOf = (name, base, head, kind = 'statement') => ({ kind, name, service: 'db', unit: 'calls', base, head });
 const BYTES = { measure: 'traffic', unit: 'bytes' };
 const tls = (roundTrips, bytes = 100, requests = 3, growsPool = false) =>
@@ -154,7 +159,7 @@ test('the worst row of an id stands for all, with the largest causes', () => {
 
 describe('repeats', () => {
   const sample = (base, head, more) =>
-    sampleRepeatedCalls(pairOf(...[base, head].map((side) => side.flatMap((counts) => sending(1, counts, more)))));
+    countWith(findLoopCounters, pairOf(...[base, head].map((side) => side.flatMap((counts) => sending(1, counts, more)))));
 
   test.for([
     ['three calls', [{}], [{ a: 3 }], []],
@@ -173,8 +178,8 @@ describe('repeats', () => {
       ['4,4,4 to 4'],
     ],
     ['more removed than added', [{ a: 20, b: 1 }], [{ b: 5 }], ['5 to 5']],
-    ['two heirs', [{ a: 8 }], [{ b: 9, c: 5 }], ['5 to 5', '3 to 9']],
-    ['an heir of the same size', [{ a: 9, d: 4 }], [{ c: 5, b: 9, e: 6 }], ['9 to 9', '4 to 5', '0 to 6']],
+    ['two heirs', [{ a: 8 }], [{ b: 9, c: 5 }], ['3 to 9', '5 to 5']],
+    ['an heir of the same size', [{ a: 9, d: 4 }], [{ c: 5, b: 9, e: 6 }], ['4 to 5', '9 to 9', '0 to 6']],
     [
       'occasional loops',
       [{ old: 7, usual: 9 }, { a: 1, usual: 9 }, { usual: 9 }],
@@ -234,7 +239,7 @@ test('bytes are counted for the statements of each link, and name the largest ri
         { to: 'cache' },
       ].map((more) => callAt(0, 1, more)),
     });
-  const samples = sampleStatementBytes(pairOf(side(2, 900, 0), side(3, 950, 100)));
+  const samples = countWith(findStatementByteCounters, pairOf(side(2, 900, 0), side(3, 950, 100)));
   expect(samples).toMatchObject([
     { link: TO_DB, before: [920, 920], after: [1_070, 1_070, 1_070] },
     { before: [30, 30] },
@@ -260,13 +265,12 @@ describe('an unread link', () => {
   ] as const)(
     'round trips from %j to %j, with %i instead of 100 bytes and %j, are certain: %s',
     ([before, after, bytes, more, isCertain]) => {
-      const [trips] = sampleUnreadTraffic(
-        TO_DB,
-        '',
+      const [trips] = countUnread(
         before.flatMap((count) => tls(count, 100, 1)),
         after.flatMap((count) => tls(count, bytes, 1)),
       );
-      expect(trips.explain({ base: before[1], head: after[1], isCertain: true, ...more })?.isCertain).toBe(isCertain);
+      const explanation = trips.explain({ base: before[1], head: after[1], isCertain: true, ...more });
+      expect(explanation && explanation.isCertain !== false).toBe(isCertain);
     },
   );
 
@@ -274,7 +278,7 @@ describe('an unread link', () => {
     [3, [0, 0, 0]],
     [2, [0, 0, 9]],
   ])('handshakes are left out beside %i other requests', ([count, after]) => {
-    expect(sampleUnreadTraffic(TO_DB, '', tls(1), [...makeRequests(count), ...tls(9, 1, 1, true)])[0].after).toEqual(after);
+    expect(countUnread(tls(1), [...makeRequests(count), ...tls(9, 1, 1, true)])[0].after).toEqual(after);
   });
 
   const mixed = { ...tls(1)[0], calls: [callAt(0), callAt(0, 1, { isPipelined: true }), callAt(0, 1, HTTP_CALL)] };
@@ -310,7 +314,11 @@ describe('a range', () => {
   test.for([
     [[1, 12], [1, 15], []],
     [[1, 12], [1, 3], []],
-    [[1, 1, 10], [2, 1, 20], ['response bytes 10 20 same']],
+    [
+      [1, 1, 10],
+      [2, 1, 20],
+      ['statements 1 2 same', 'response bytes 10 20 same'],
+    ],
     [
       [1, 0, 10],
       [1, 9, 20],
@@ -326,7 +334,7 @@ describe('a range', () => {
     [
       [1, 12, 10],
       [9, 12, 9_000],
-      ['response bytes 10 9000 slower', 'statements 1 9 slower'],
+      ['statements 1 9 slower', 'response bytes 10 9000 slower'],
     ],
     [[1, 1], [9, 0], ['statements 1 9 slower']],
     [[20, 0], [20, 4], []],
@@ -348,8 +356,8 @@ describe('a range', () => {
     [
       ranging(2, 20, 2, 12),
       [
-        { verdict: 'same', measure: 'traffic' },
         { verdict: 'undecided', reason: 'in 12 of 40 requests; a timer or a job may have made these calls' },
+        { verdict: 'same', measure: 'traffic' },
       ],
     ],
     [ranging(20, 1, 2, 3), [{ verdict: 'undecided', head: 20, suspected: true }, { verdict: 'same' }]],

@@ -1,38 +1,32 @@
 // Counts the statements that manage a session or a transaction. They are no queries, but each waits for the server like one.
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
-import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
+import { countLimit, limitLoop, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
-import { type CountSamples, selectRisen } from './count-samples.ts';
+import { type RouteCounter, selectRisen } from './route-counter.ts';
 import type { CountedRoute } from './counted-routes.ts';
 
-/** Returns the round trips on each link that has such statements in HEAD. Only a rise that they explain gets a row. */
-export function sampleRoundTrips(route: CountedRoute): CountSamples[] {
-  const links = new Map(
-    route.head.requests.flatMap(({ calls }) => calls.filter(isControl)).map((call) => [linkName(call), call]),
-  );
-  return [...links].map(([name, { from, to }]): CountSamples => {
-    const hasPool = route.base.requests.some(
-      ({ calls }) => !calls.some((call) => call.kind === 'connect' && linkName(call) === name),
-    );
-    const before = listRoundTrips(route.base.requests, name, hasPool);
-    const after = listRoundTrips(route.head.requests, name, hasPool);
-    return {
-      quantity: 'round trips',
-      link: { from, to },
-      isRead: true,
-      before: before.map(({ length }) => length),
-      after: after.map(({ length }) => length),
-      explain(change) {
-        const risen = selectRisen(after, change);
-        if (countTypical(risen, isControl) <= countLimit('round trips', countTypical(before, isControl))) return undefined;
-        return { ...change, causes: findCauses(before, risen, to) };
-      },
-    };
-  });
+/** Counts the round trips on each link that has such statements in HEAD. Only a rise that they explain gets a row. */
+export function findRoundTripCounters({ head }: CountedRoute): RouteCounter[] {
+  const links = new Map(head.requests.flatMap(({ calls }) => calls.filter(isControl)).map((call) => [linkName(call), call]));
+  return [...links].map(([name, { from, to }]) => ({
+    quantity: 'round trips',
+    link: { from, to },
+    defaultLimit: limitLoop,
+    count(route) {
+      const { before, after } = listRoundTrips(route, name);
+      return { before: before.map(({ length }) => length), after: after.map(({ length }) => length) };
+    },
+    explain(change, route) {
+      const { before, after } = listRoundTrips(route, name);
+      const risen = selectRisen(after, change);
+      if (countTypical(risen, isControl) <= countLimit('round trips', countTypical(before, isControl))) return undefined;
+      return { causes: findCauses(before, risen, to) };
+    },
+  }));
 }
 
 function isControl({ role }: Call): boolean {
@@ -40,13 +34,16 @@ function isControl({ role }: Call): boolean {
 }
 
 /** A pool sets up a new connection in whichever request needs it, so those statements count only without a pool. */
-function listRoundTrips(requests: readonly SingleRequest[], link: string, hasPool: boolean): Call[][] {
-  const onLink = requests.map(({ calls }) => calls.filter((call) => linkName(call) === link));
-  return onLink.map((calls) => {
+function listRoundTrips({ base, head }: CountedRoute, link: string): Record<'before' | 'after', Call[][]> {
+  const listOnLink = ({ calls }: SingleRequest): Call[] => calls.filter((call) => linkName(call) === link);
+  const hasPool = base.requests.some((request) => !listOnLink(request).some(({ kind }) => kind === 'connect'));
+  const select = (request: SingleRequest): Call[] => {
+    const calls = listOnLink(request);
     const opened = new Set(calls.filter(({ kind }) => kind === 'connect').map(({ connection }) => connection));
     const isSetUp = (call: Call): boolean => hasPool && isControl(call) && opened.has(call.connection);
     return calls.filter((call) => call.kind !== 'connect' && call.isPipelined !== true && !isSetUp(call));
-  });
+  };
+  return { before: base.requests.map(select), after: head.requests.map(select) };
 }
 
 function countTypical(requests: readonly Call[][], isWanted: (call: Call) => boolean): number {

@@ -6,8 +6,9 @@ import { sum } from '../../../../../runtime/sum.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
-import type { CountSamples } from './count-samples.ts';
 import type { CountedRoute } from './counted-routes.ts';
+import { blameRepeats, nameRepeats } from './repeated-calls.ts';
+import type { RouteCounter } from './route-counter.ts';
 
 /** The calls of one request, by `callKey`. */
 type CallsByKey = ReadonlyMap<string, readonly Call[]>;
@@ -23,25 +24,25 @@ interface RowLoop {
 /** With fewer rows, a call for each row looks like a call under a condition. */
 const MIN_ROWS = 2;
 
-export function sampleRowLoops({ base, head }: CountedRoute): CountSamples[] {
-  const inBase = base.requests.map(groupCalls);
-  const inHead = head.requests.map(groupCalls);
-  return listRowLoops(inHead)
-    .filter((loop) => isNew(loop, inBase, inHead))
-    .map(({ repeated }): CountSamples => {
-      const before = largestOf(inBase.map((calls) => countCalls(calls, repeated)));
-      const after = largestOf(inHead.map((calls) => countCalls(calls, repeated)));
-      const kind = repeated.kind === 'call' ? 'call' : 'statement';
-      const cause = { kind, name: repeated.name, service: repeated.to, unit: 'calls', base: before, head: after } as const;
-      return {
-        quantity: `repeated ${kind}s`,
-        // All requests together are the evidence, so each stands for the longest loop.
-        before: inBase.map(() => before),
-        after: inHead.map(() => after),
-        defaultLimit: (count) => count,
-        explain: (change) => ({ ...change, causes: [cause], note: 'it is repeated for each row of an earlier query' }),
-      };
-    });
+export function findRowLoopCounters(route: CountedRoute): RouteCounter[] {
+  return listRowLoops(route.head.requests.map(groupCalls)).map((loop) => ({
+    quantity: nameRepeats(loop.repeated),
+    defaultLimit: (count) => count,
+    count({ base, head }) {
+      const inBase = base.requests.map(groupCalls);
+      const inHead = head.requests.map(groupCalls);
+      const findLongest = (requests: readonly CallsByKey[]) =>
+        largestOf(requests.map((calls) => countCalls(calls, loop.repeated)));
+      const after = findLongest(inHead);
+      const before = isNew(loop, inBase, inHead) ? findLongest(inBase) : after;
+      // All requests together are the evidence, so each stands for the longest loop.
+      return { before: inBase.map(() => before), after: inHead.map(() => after) };
+    },
+    explain: ({ base, head }) => ({
+      causes: [blameRepeats(loop.repeated, base, head)],
+      note: 'it is repeated for each row of an earlier query',
+    }),
+  }));
 }
 
 function listRowLoops(requests: readonly CallsByKey[]): RowLoop[] {

@@ -2,14 +2,7 @@
 
 import { largestOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import {
-  compareSamples,
-  describeRisen,
-  findDirection,
-  type LimitRule,
-  MIN_MISSED_REQUESTS,
-  type Samples,
-} from '../../../../compare/figures/compare-samples.ts';
+import { describeRisen, type LimitRule, MIN_MISSED_REQUESTS, type Samples } from '../../../../compare/figures/compare-samples.ts';
 import { MIN_COUNT } from '../../../../compare/figures/count-rule.ts';
 import type { JudgedRow, RowName } from '../../../../result/documents/rows.ts';
 import { packSamples, unpackSamples } from '../../../../result/parts/samples.ts';
@@ -18,8 +11,8 @@ import { makeId } from '../../../lists/listed-ids.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { TracedRequest } from '../figures/call-counter.ts';
-import { VERDICTS } from './judge-route.ts';
 import { COUNT_MEASURE, nameScenarioRow } from '../scenario-rows.ts';
+import { compareCount, judgeCountChange, toCountSamples } from '../../../../compare/figures/compare-counts.ts';
 
 const QUANTITIES = ['statements', 'calls'] as const;
 type Quantity = (typeof QUANTITIES)[number];
@@ -77,7 +70,7 @@ function judgeSamples(name: RowName, samples: Samples, limitFor: LimitRule): Jud
       reason: 'it could not be read in HEAD, although BASE has values for it',
       remedy: 'Make sure that HEAD sends the same spans as BASE.',
     };
-  const { change } = compareSamples(samples, limitFor);
+  const { change } = compareCount(toCountSamples(samples), limitFor);
   if (change === undefined) return undefined;
   const { base, head, isCertain, risen } = change;
   // Under load, the slower side has more misses of a cache that expires. Such a branch of both commits must raise the mean.
@@ -87,7 +80,7 @@ function judgeSamples(name: RowName, samples: Samples, limitFor: LimitRule): Jud
     type: 'requests',
     ...name,
     ...COUNT_MEASURE,
-    verdict: isCertain ? VERDICTS[findDirection(change, limitFor)] : 'undecided',
+    verdict: judgeCountChange(change, limitFor),
     ...(!isCertain && { fewSamples: true, suspected: true, remedy: 'Let the load send more of these requests.' }),
     ...(risen && { reason: describeRisen(risen, after.length) }),
     base,

@@ -5,25 +5,22 @@ import { shortenStatement } from '../../../../../telemetry/statement-names.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
-import { type CountSamples, selectRisen } from './count-samples.ts';
-import type { CountedRoute } from './counted-routes.ts';
+import { type RouteCounter, selectRisen } from './route-counter.ts';
+import type { CountedRoute, RouteSide } from './counted-routes.ts';
 
-export function sampleStatementBytes({ base, head }: CountedRoute): CountSamples[] {
-  const links = new Map(head.requests.flatMap(listStatements).map((call) => [linkName(call), call]));
+export function findStatementByteCounters(route: CountedRoute): RouteCounter[] {
+  const links = new Map(route.head.requests.flatMap(listStatements).map((call) => [linkName(call), call]));
   return [...links.values()].map(({ from, to }) => {
-    const onLink = (request: SingleRequest): Call[] =>
-      listStatements(request).filter((call) => call.from === from && call.to === to);
-    const before = base.requests.map(onLink);
-    const after = head.requests.map(onLink);
+    const listOnLink = ({ requests }: RouteSide): Call[][] =>
+      requests.map((request) => listStatements(request).filter((call) => call.from === from && call.to === to));
     return {
       quantity: 'link bytes',
       link: { from, to },
-      before: before.map(countBytes),
-      after: after.map(countBytes),
-      explain: (change) =>
-        change.head < change.base
-          ? undefined
-          : { ...change, note: `The largest rise is that of ${findWidest(before, selectRisen(after, change))}` },
+      count: ({ base, head }) => ({ before: listOnLink(base).map(countBytes), after: listOnLink(head).map(countBytes) }),
+      explain(change, { base, head }) {
+        if (change.head < change.base) return undefined;
+        return { note: `The largest rise is that of ${findWidest(listOnLink(base), selectRisen(listOnLink(head), change))}` };
+      },
     };
   });
 }

@@ -1,7 +1,7 @@
 // Compares the round trips and bytes of a route on the links that could not be read.
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
-import type { SampleChange } from '../../../../compare/figures/compare-samples.ts';
+import type { SampleChange, Samples } from '../../../../compare/figures/compare-samples.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import {
   MIN_REQUESTS,
@@ -12,62 +12,87 @@ import {
 import type { Call } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { Edge } from '../../../../links/call-report.ts';
-import { type CountSamples, selectRisen } from './count-samples.ts';
+import type { CountedRoute, PassReadings } from './counted-routes.ts';
+import { type RouteCounter, selectRisen } from './route-counter.ts';
 
 const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, growsPool: false };
 /** The bytes of the same messages differ by less than this factor, however they are batched. */
 const SAME_BYTES = 1.1;
 
 /** Counts calls that were read as if they were not, so that they can be compared with the other side's round trips. */
-export function addAsRoundTrips(unread: SingleRequest['unread'], calls: readonly Call[]): Map<string, RequestTraffic> {
+export function addAsRoundTrips(
+  unread: SingleRequest['unread'],
+  own: readonly Call[],
+  doubtful: readonly Call[],
+): Map<string, RequestTraffic> {
   const all = new Map(unread);
-  for (const call of calls) {
+  const add = ({ roundTrips, bytes }: TrafficAmount, call: Call): TrafficAmount => ({
+    roundTrips: roundTrips + Number(call.isPipelined !== true),
+    bytes: bytes + call.requestBytes + call.responseBytes,
+  });
+  for (const call of own) {
     const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
-    const roundTrips = traffic.roundTrips + Number(call.isPipelined !== true);
-    all.set(linkName(call), { ...traffic, roundTrips, bytes: traffic.bytes + call.requestBytes + call.responseBytes });
+    all.set(linkName(call), { ...traffic, ...add(traffic, call) });
+  }
+  for (const call of doubtful) {
+    const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
+    all.set(linkName(call), { ...traffic, doubtful: add(traffic.doubtful ?? NO_TRAFFIC, call) });
   }
   return all;
 }
 
-/** @param note says why the link was not read */
-export function sampleUnreadTraffic(
-  link: Edge,
-  note: string,
-  ...sides: [base: readonly SingleRequest[], head: readonly SingleRequest[]]
-): CountSamples[] {
-  const all = sides.map((requests) => requests.map(({ unread }) => unread.get(linkName(link)) ?? NO_TRAFFIC));
-  const settled = all.map((side) => side.filter(({ growsPool }) => !growsPool));
-  const [before = [], after = []] = settled.every(({ length }) => length >= MIN_REQUESTS) ? settled : all;
-  const sample = (figure: keyof TrafficAmount) => ({
-    link,
-    before: before.map((each) => each[figure]),
-    after: after.map((each) => each[figure]),
-  });
+export function describeUnreadLink(link: Edge, { base, head }: PassReadings): string {
+  const unread = [...head.unread, ...base.unread].find((each) => linkName(each) === linkName(link));
+  const why = unread === undefined ? '.' : `, because ${unread.cause}. To see each call: ${unread.remedy}`;
+  return `Calls from ${link.from} to ${link.to} are counted as round trips and bytes${why}`;
+}
+
+export function makeUnreadCounters(link: Edge, readings: PassReadings): RouteCounter[] {
+  const note = describeUnreadLink(link, readings);
+  const count = (route: CountedRoute, figure: keyof TrafficAmount): Samples => {
+    const { before, after } = listTraffic(route, link);
+    return { before: before.map((each) => each[figure]), after: after.map((each) => each[figure]) };
+  };
   return [
     {
-      ...sample('roundTrips'),
       quantity: 'round trips',
-      explain: (change) => discountBatching({ ...change, note }, before, selectRisen(after, change)),
+      link,
+      count: (route) => count(route, 'roundTrips'),
+      explain(change, route) {
+        const { before, after } = listTraffic(route, link);
+        const support = findSupport(change, before, selectRisen(after, change));
+        if (support === 'none') return undefined;
+        return support === 'weak' ? { note, isCertain: false } : { note };
+      },
     },
-    { ...sample('bytes'), quantity: 'link bytes', explain: (change) => ({ ...change, note }) },
+    { quantity: 'link bytes', link, count: (route) => count(route, 'bytes'), explain: () => ({ note }) },
   ];
+}
+
+/** Leaves out the requests that have opened a connection for a pool, if enough others remain. */
+function listTraffic({ base, head }: CountedRoute, link: Edge): Record<keyof Samples, RequestTraffic[]> {
+  const onLink = ({ unread }: SingleRequest): RequestTraffic => unread.get(linkName(link)) ?? NO_TRAFFIC;
+  const all = { before: base.requests.map(onLink), after: head.requests.map(onLink) };
+  const before = all.before.filter(({ growsPool }) => !growsPool);
+  const after = all.after.filter(({ growsPool }) => !growsPool);
+  return Math.min(before.length, after.length) >= MIN_REQUESTS ? { before, after } : all;
 }
 
 /**
  * On a pipelined or multiplexed connection, timing decides how many messages share a round trip, and one side may be luckier
  * throughout. So round trips that vary need the support of the bytes. Without it, a wide gap stays in doubt.
  */
-function discountBatching<Change extends SampleChange>(
-  change: Change,
+function findSupport(
+  change: SampleChange,
   before: readonly TrafficAmount[],
   after: readonly TrafficAmount[],
-): Change | undefined {
+): 'strong' | 'weak' | 'none' {
   const [fewer, more] = change.head > change.base ? [before, after] : [after, before];
   const tripsAt = (side: readonly TrafficAmount[], share: number): number => valueAt(side, 'roundTrips', share);
   const isSteady = change.risen === undefined && [fewer, more].every((side) => tripsAt(side, 0.25) === tripsAt(side, 0.75));
-  if (isSteady || valueAt(more, 'bytes', 0.5) > SAME_BYTES * valueAt(fewer, 'bytes', 0.5)) return change;
-  if (change.risen !== undefined) return undefined;
-  return tripsAt(more, 0.25) > countLimit('round trips', tripsAt(fewer, 0.75)) ? { ...change, isCertain: false } : undefined;
+  if (isSteady || valueAt(more, 'bytes', 0.5) > SAME_BYTES * valueAt(fewer, 'bytes', 0.5)) return 'strong';
+  if (change.risen !== undefined) return 'none';
+  return tripsAt(more, 0.25) > countLimit('round trips', tripsAt(fewer, 0.75)) ? 'weak' : 'none';
 }
 
 function valueAt(amounts: readonly TrafficAmount[], figure: keyof TrafficAmount, share: number): number {

@@ -8,18 +8,14 @@ import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { planKey } from '../../../../result/plans/statement-plan.ts';
-import { type CountSamples, selectRisen } from './count-samples.ts';
-import type { CountedRoute, PassReading } from './counted-routes.ts';
+import { type RouteCounter, selectRisen } from './route-counter.ts';
+import { makeTotalCounter } from './total-counters.ts';
+import type { PassReading } from './counted-routes.ts';
 
-/** @param totals the totals of the route */
-export function sampleUnusedRows(
-  { base, head }: CountedRoute,
-  totals: readonly CountSamples[],
-  inBase: PassReading,
-): CountSamples[] {
-  const rows = totals.find(({ quantity }) => quantity === 'rows');
-  if (rows?.after.length !== head.requests.length) return [];
-  const explain: CountSamples['explain'] = (change) => {
+export function makeUnusedRowsCounter(inBase: PassReading): RouteCounter {
+  const rows = makeTotalCounter('rows');
+  const explain: RouteCounter['explain'] = (change, route) => {
+    const { base, head } = route;
     const risen = selectRisen(head.requests, change);
     const addedRows = change.head - change.base;
     if (change.head <= limitUnusedRows(change.base)) return undefined;
@@ -31,9 +27,9 @@ export function sampleUnusedRows(
     const isMoved = (call: Call): boolean => isKnown(call) && !ofRoute.has(callKey(call));
     const movedRows = risen.map(({ calls }) => sum(calls.filter(isCounted).filter(isMoved), (call) => call.rows ?? 0));
     if (change.base + quantileOf(movedRows, 0.5) <= limitUnusedRows(change.base)) return undefined;
-    return { ...change, ...rows.explain(change), note: 'the response has not grown' };
+    return { ...rows.explain(change, route), note: 'the response has not grown' };
   };
-  return [{ ...rows, defaultLimit: limitUnusedRows, explain }];
+  return { ...rows, defaultLimit: limitUnusedRows, explain };
 }
 
 function listKeys(requests: readonly SingleRequest[]): Set<string> {

@@ -14,9 +14,9 @@ import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import { type Side, SIDES } from '../../benchmarks/paired-round.ts';
 import { type CountedRoute, countRequests, isCompared, pairRoutes, type PassReadings } from './counted-routes.ts';
-import { isFlagged } from './judge-ranges.ts';
-import { type CountContext, judgeRoute, selectWorstOfEach } from './judge-route.ts';
+import { type CountContext, judgeRoute } from './judge-route.ts';
 import { toWorkerOwner } from '../scenario-rows.ts';
+import { isFlagged, selectWorstOfEach } from './worst-rows.ts';
 
 export interface JudgedWorker {
   readonly changes: readonly CountRow[];
@@ -123,7 +123,7 @@ function judgeJobs(service: string, totals: Totals, held: Question, context: Cou
   const isUnconfirmed = judged.some(({ hasOutlier, subjects }) => hasOutlier && !subjects.some(isFlagged));
   const isKnown = (isExplained && !isUnconfirmed) || jobs >= MAX_JOBS || changes.some(({ verdict }) => verdict === 'slower');
   const needsMore = !isKnown || judged.some(({ hasOutlier }) => hasOutlier) || rows.some(({ fewSamples }) => fewSamples);
-  const evidence = Math.min(jobs, DISMISSING_REQUESTS) + sum(rows.flatMap(({ counted }) => counted?.risen ?? []));
+  const evidence = Math.min(jobs, DISMISSING_REQUESTS) + sum(rows.flatMap(({ counted }) => counted.risen ?? []));
   if (isKnown) return { changes, question: held, ...(needsMore && { evidence }) };
   const reason = `${service} made ${plural(head, 'call')} in HEAD and ${formatCount(base)} in BASE, and too few single jobs could be counted to explain that`;
   const remedy = 'Send the routes that queue jobs in every iteration, and let the worker take a job at once.';
@@ -162,6 +162,6 @@ function addRoute(subject: CountRow, causedBy: string): CountRow {
   return {
     ...subject,
     reason: [`caused by ${causedBy}`, ...(reason === undefined ? [] : [reason])].join(', '),
-    ...(counted && { counted: { ...counted, causedBy } }),
+    counted: { ...counted, causedBy },
   };
 }

@@ -5,12 +5,12 @@ import type { JudgedRow, RequestsRow } from '../../../../result/documents/rows.t
 import { accept } from '../../../lists/accepted.ts';
 import type { PassReadings } from '../counts/counted-routes.ts';
 import { findCpuSuspects, judgeCpuSuspects } from '../counts/judge-cpu.ts';
-import { isFlagged } from '../counts/judge-ranges.ts';
 import type { LoadContext } from '../loads/count-load.ts';
 import { confirmRises, joinReadings, judgeSuiteRun, pairByStatus } from './judge-suite.ts';
 import type { SuiteRun, SuiteRuns } from './suite-runs.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { judgeSuiteWorkers } from './judge-workers.ts';
+import { isFlagged } from '../counts/worst-rows.ts';
 
 export type RunList = [SuiteRun, ...SuiteRun[]];
 

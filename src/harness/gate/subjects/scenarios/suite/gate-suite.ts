@@ -35,9 +35,8 @@ import { pairByStatus } from './judge-suite.ts';
 import { type SuiteRun, SuiteRuns } from './suite-runs.ts';
 import { BASE_GAP, WITHOUT_BASE_ADVICE } from '../../../trees/base-entry.ts';
 import { accept } from '../../../lists/accepted.ts';
-import { isFlagged } from '../counts/judge-ranges.ts';
-import { selectWorstOfEach } from '../counts/judge-route.ts';
 import { withoutCounts } from '../scenario-rows.ts';
+import { isFlagged, selectWorstOfEach } from '../counts/worst-rows.ts';
 
 export interface GatedSuite extends LineSource {
   readonly subjects: readonly JudgedRow[];

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { makeCalls, makeRequests } from '../../../../observe/calls/testing/builders.ts';
 import { repeat, type SimulatedSuite, simulateSuite } from '../../../../survey/testing/simulated-suite.ts';
-import { isFlagged } from '../counts/judge-ranges.ts';
 import { readingOf } from '../testing/counted.ts';
 import { confirmRises, judgeSuiteRun } from './judge-suite.ts';
+import { isFlagged } from '../counts/worst-rows.ts';
 
 type Tests = (suite: SimulatedSuite) => Promise<unknown>;
 

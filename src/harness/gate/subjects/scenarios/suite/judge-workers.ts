@@ -9,11 +9,12 @@ import { MIN_LOOP_CALLS } from '../../../../observe/calls/loop-length.ts';
 import type { JudgedRow } from '../../../../result/documents/rows.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { findLimit } from '../../../lists/count-limits.ts';
-import type { Side } from '../../benchmarks/paired-round.ts';
-import { selectWorstOfEach } from '../counts/judge-route.ts';
 import type { SuiteRules } from './judge-suite.ts';
 import type { SuiteRun } from './suite-runs.ts';
 import { COUNT_MEASURE, nameOwnedRow, toWorkerOwner } from '../scenario-rows.ts';
+import { selectWorstOfEach } from '../counts/worst-rows.ts';
+import { findRiseInEveryRepeat } from '../../../../compare/figures/compare-counts.ts';
+import type { Samples } from '../../../../compare/figures/compare-samples.ts';
 
 /** A smaller rise of a total may be that of a repeated test. */
 const MIN_RISE = 15;
@@ -45,9 +46,8 @@ function countCalls({ links }: SuiteRun, service: string, key?: string): number 
   return sum(own, (each) => (key === undefined || callKey(each) === key ? each.calls : 0));
 }
 
-/** Returns the pair of values that is most favourable to HEAD. Two or three runs are too few for `compareSamples`. */
-function compareRuns({ base, head }: WorkerRuns, measure: (run: SuiteRun) => number): Record<Side, number> {
-  return { base: largestOf(base.map(measure)), head: Math.min(...head.map(measure)) };
+function measureRuns({ base, head }: WorkerRuns, measure: (run: SuiteRun) => number): Samples {
+  return { before: base.map(measure), after: head.map(measure) };
 }
 
 function judgeLoops(rules: SuiteRules, runs: WorkerRuns): JudgedRow[] {
@@ -64,12 +64,15 @@ function judgeLoops(rules: SuiteRules, runs: WorkerRuns): JudgedRow[] {
   const owner = toWorkerOwner(rules.scenario, route);
   return after.flatMap((streak): JudgedRow[] => {
     const key = callKey(streak);
-    const { base, head } = compareRuns(runs, ({ streaks }) => streaks.get(key)?.length ?? 0);
-    const limit = findLimit(owner.asked, { quantity }, rules)(Math.max(base || largestOf(vanished), usual));
-    if (head < MIN_LOOP_CALLS.workerStreak || head <= limit) return [];
-    const total = compareRuns(runs, (run) => countCalls(run, service, key));
-    // A backlog makes longer streaks of the same calls.
-    if (total.head - total.base < head - base) return [];
+    const limitFor = (base: number): number =>
+      findLimit(owner.asked, { quantity }, rules)(Math.max(base || largestOf(vanished), usual));
+    const lengths = measureRuns(runs, ({ streaks }) => streaks.get(key)?.length ?? 0);
+    const rise = findRiseInEveryRepeat(lengths, (base) => Math.max(limitFor(base), MIN_LOOP_CALLS.workerStreak - 1));
+    if (rise === undefined) return [];
+    const { base, head } = rise;
+    // A backlog makes longer streaks of the same calls, so the total must have risen as much.
+    const totals = measureRuns(runs, (run) => countCalls(run, service, key));
+    if (findRiseInEveryRepeat(totals, (total) => total + head - base - 1) === undefined) return [];
     return [
       {
         type: 'count',
@@ -80,7 +83,7 @@ function judgeLoops(rules: SuiteRules, runs: WorkerRuns): JudgedRow[] {
         base,
         head,
         ratio: head / Math.max(1, base),
-        counted: { route, quantity, requests: runs.head.length, limit },
+        counted: { route, quantity, requests: runs.head.length, limit: limitFor(base) },
         causes: [{ kind: 'statement', name: streak.name, service: streak.to, unit: 'calls', base, head }],
       },
     ];
@@ -89,11 +92,13 @@ function judgeLoops(rules: SuiteRules, runs: WorkerRuns): JudgedRow[] {
 
 function judgeTotal({ scenario }: SuiteRules, runs: WorkerRuns): JudgedRow[] {
   const { service } = runs;
-  const durationMs = compareRuns(runs, (run) => run.durationMs);
+  const durationsMs = measureRuns(runs, (run) => run.durationMs);
   // A worker's polls grow with the length of the run.
-  const stretch = Math.max(1, durationMs.head / durationMs.base);
-  const { base, head } = compareRuns(runs, (run) => countCalls(run, service));
-  if (head <= Math.max(countLimit('statements', stretch * base), base + MIN_RISE)) return [];
+  const stretch = Math.max(1, Math.min(...durationsMs.after) / largestOf(durationsMs.before));
+  const totals = measureRuns(runs, (run) => countCalls(run, service));
+  const rise = findRiseInEveryRepeat(totals, (base) => Math.max(countLimit('statements', stretch * base), base + MIN_RISE));
+  if (rise === undefined) return [];
+  const { base, head } = rise;
   const name = nameOwnedRow(toWorkerOwner(scenario, service), 'calls');
   const reason = `${service} made ${formatCount(head)} queries and calls outside requests, against ${formatCount(base)} in BASE`;
   const remedy = 'To count each job, gate a load that causes those jobs, such as --url or --script.';

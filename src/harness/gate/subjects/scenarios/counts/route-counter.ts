@@ -1,25 +1,28 @@
-// One count of a route or a worker on both sides, before it is judged.
+// A counter reads one count from the requests of a route, or from their jobs. compare-counts.ts judges it.
 
 import type { LimitRule, SampleChange, Samples } from '../../../../compare/figures/compare-samples.ts';
 import type { CountedQuantity } from '../../../../compare/figures/count-rule.ts';
 import type { Edge } from '../../../../links/call-report.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
+import type { CountedRoute } from './counted-routes.ts';
 
-export interface ExplainedChange extends SampleChange {
+export interface Explanation {
   readonly causes?: GateCause[];
   readonly note?: string;
+  /** Set if something other than the code may account for the change. */
+  readonly isCertain?: false;
 }
 
-export interface CountSamples extends Samples {
+/** Both functions get the route with or without its doubtful calls. */
+export interface RouteCounter {
   readonly quantity: CountedQuantity;
   /** Present for the traffic of one link. */
   readonly link?: Edge;
-  /** Whether the calls behind a count of round trips were read, so that `explain` has seen which of them rose. */
-  readonly isRead?: boolean;
-  /** Replaces the usual limit of the quantity. */
+  /** A lower limit than the usual one of the quantity. */
   readonly defaultLimit?: LimitRule;
-  /** Adds the causes to a change of this count. Returns undefined if the change means nothing. */
-  readonly explain: (change: SampleChange) => ExplainedChange | undefined;
+  readonly count: (route: CountedRoute) => Samples;
+  /** Finds the causes of a change. Returns undefined if the change is not what this counter looks for. */
+  readonly explain: (change: SampleChange, route: CountedRoute) => Explanation | undefined;
 }
 
 /** Returns those of HEAD's requests that a change is about. */
