@@ -29,7 +29,7 @@ export async function checkStack(result: ScenarioResult, stack: Stack): Promise<
   const { grafana } = stack;
   const startMs = Date.parse(result.startedAt);
   const load = { fromMs: startMs, toMs: startMs + Math.floor(result.durationMs) };
-  const failed = sum(result.errors, ({ count }) => count);
+  const failed = sum(result.failures, ({ count }) => count);
   const crashed = result.faults.flatMap(({ nodes }) => nodes).length;
 
   const check = async (what: string, observe: () => Promise<Omit<StackCheck, 'what'>>): Promise<StackCheck> => ({

@@ -104,7 +104,7 @@ async function countRequests(place: Place, count: number, args: readonly string[
   const { run, processorUs } = await timeWindtunnel(place, args);
   const { started } = run.totals;
   // A POST without a response has the outcome `fail` only if it was never sent.
-  const unsent = sum(run.errors, (each) => (each.outcome === 'fail' && !each.code.startsWith('HTTP_') ? each.count : 0));
+  const unsent = sum(run.failures, (each) => (each.outcome === 'fail' && !each.code.startsWith('HTTP_') ? each.count : 0));
   const problem = started === count ? undefined : `${started} of ${count} requests were started`;
   return { perSecond: (1_000 * started) / run.durationMs, processorUs, requests: started - unsent, problem, count };
 }

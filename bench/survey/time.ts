@@ -62,7 +62,7 @@ export async function measureTimes(
       process.stderr.write(`only ${totals.ok} of ${totals.started} requests of the short load succeeded\n`);
     // Each quick route makes one query and one call to Redis.
     const exact = survey.routes.filter(
-      ({ figures, open }) => open === undefined && figures?.statements.min === 2 && figures.statements.max === 2,
+      ({ figures, open }) => open === undefined && figures?.statements?.min === 2 && figures.statements.max === 2,
     );
     if (exact.length !== routes) process.exitCode = 1;
     rows.push([

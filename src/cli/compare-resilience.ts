@@ -8,10 +8,9 @@ import { COMMENT, renderMarkdown } from '../harness/report/formats/markdown-rend
 import { resilienceComparisonBlocks } from '../harness/report/text/blocks/resilience.ts';
 import { renderForTerminal } from '../harness/report/text/layout/terminal-renderer.ts';
 import { readChecked } from '../harness/result/storage/checked-json.ts';
-import { withoutFormerNames } from '../harness/result/storage/migrations/former-names.ts';
-import { z } from 'zod';
+import { storedResilienceSchema } from '../harness/result/storage/migrations/resilience.ts';
 import { findRun } from '../harness/result/storage/find.ts';
-import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../harness/result/documents/resilience.ts';
+import { RESILIENCE_FILE, RESILIENCE_FOLDER } from '../harness/result/documents/resilience.ts';
 import { flag, type Invocation, type OptionSpec, text, type TextSpec } from './command.ts';
 import { UsageError } from '../runtime/exit-code.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
@@ -36,7 +35,7 @@ export async function compareMatrices(
     throw new UsageError('results of windtunnel resilience are compared two at a time, and without --html');
   const read = async (spec: string) => {
     const path = await findRun(spec, join(root, RESILIENCE_FOLDER), { clock: systemClock, file: RESILIENCE_FILE });
-    return readChecked(path, z.preprocess(withoutFormerNames, resilienceSchema), 'result of windtunnel resilience');
+    return readChecked(path, storedResilienceSchema, 'result of windtunnel resilience');
   };
   const comparison = compareResilience(await read(base), await read(head));
   const blocks = resilienceComparisonBlocks(comparison);

@@ -18,7 +18,7 @@ export interface LoadedResults<T = Recorded> {
   readonly refused: { path: string; reason: string }[];
 }
 
-/** Reads all results. Unreadable ones, such as those of another schema version, are returned in `refused`. */
+/** Reads all results. Unreadable ones, such as those of a newer version, are returned in `refused`. */
 export async function readEach<T>(paths: readonly string[], read: (path: string) => Promise<T>): Promise<LoadedResults<T>> {
   const loaded: LoadedResults<T> = { runs: [], refused: [] };
   for (const path of paths) {

@@ -13,7 +13,7 @@ export function describeCode(code: CodePlace, quote = (name: string): string => 
   return `${quote(code.name)}${place}${code.library === undefined ? '' : `, which calls ${quote(code.library)}`}`;
 }
 
-/** Lists the functions with the most CPU time. The profiles of older versions have only the innermost ones, also of libraries. */
+/** Lists the functions with the most CPU time. Without `ownFunctions`, these are the innermost ones, also of libraries. */
 export function listHottest({ ownFunctions, hottest }: MemberProfile): OwnFunction[] {
   return (
     ownFunctions ??

@@ -62,11 +62,7 @@ export function promiseWords({ promised, strongest, verdict }: CheckResult): str
   ];
 }
 
-/** Returns the breakdowns of slow requests (see `tailPaths`) in which more than half of the time is unattributed ('other'). */
-export function unexplainedPaths(traces: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
-  return tailPaths(traces).filter(isUnexplained);
-}
-
+/** Whether more than half of the time is unattributed ('other'). */
 export function isUnexplained({ shares }: CriticalPath): boolean {
   return shares.some(({ part, share }) => part === 'other' && share > 0.5);
 }
@@ -116,14 +112,7 @@ export function describeUnproven({ kind, target, proof }: ScenarioResult['faults
   return `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`;
 }
 
-export type InvalidKind = NonNullable<ScenarioResult['invalidKinds']>[number];
-
-/** Returns the kind of each entry of `invalid`. In an older result, only the sentences tell. */
-export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults }: ScenarioResult): InvalidKind[] {
-  if (invalidKinds !== undefined) return invalidKinds;
-  const unproven = faults.map(describeUnproven);
-  return invalid.map((text) => (lateness.includes(text) ? 'lateness' : unproven.includes(text) ? 'unproven-fault' : 'other'));
-}
+export type InvalidKind = ScenarioResult['invalidKinds'][number];
 
 /** Whether the scenario has a function `verify`, and all its rules hold. */
 export function isVerified({ checks }: Pick<ScenarioResult, 'checks'>): boolean {

@@ -15,12 +15,10 @@ export type Phase = z.infer<typeof phase>;
 export const outcome = z
   .enum(['ok', 'fail', 'info'])
   .describe(
-    'ok: done, or the response said that a condition of the operation does not hold, as when a compare-and-set finds another value. fail: definitely not applied. info: maybe applied. Older versions called a condition that does not hold a fail.',
+    'ok: done, or the response said that a condition of the operation does not hold, as when a compare-and-set finds another value. fail: definitely not applied. info: maybe applied',
   );
 export type Outcome = z.infer<typeof outcome>;
 
 export const share = z.number().min(0).max(1);
 
-export const percentile = ms
-  .optional()
-  .describe('Nearest rank. Absent without samples. Older versions left it out when fewer than 10 samples lay above it');
+export const percentile = ms.optional().describe('Nearest rank. Absent without samples');

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { memberFailure, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
-import { count, ms, outcome, phase, timestamp } from './fields.ts';
+import { count, ms, phase, timestamp } from './fields.ts';
 import { dataGrowth } from './parts/data-growth.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
@@ -56,8 +56,8 @@ import { plannedQuestion, questions } from './parts/questions.ts';
 import { outsideUse } from './parts/outside.ts';
 import { loadRoute } from './parts/routes.ts';
 
-/** Raise this version when a reader of the old format would misread the new one. */
-export const SCHEMA_VERSION = 1;
+/** Raise this version when a reader of the old format would misread the new one, and add a migration to storage/migrations. */
+export const SCHEMA_VERSION = 2;
 
 const scenarioResult = z.strictObject({
   name: z.string(),
@@ -69,9 +69,7 @@ const scenarioResult = z.strictObject({
     .enum(['links', 'private'])
     .optional()
     .describe('What carried the traffic of programs: proxies on loopback, or a private network; absent for other systems'),
-  linkUse: linkUse
-    .optional()
-    .describe('Whether the times went through links, and at what cost; absent in results of older versions'),
+  linkUse: linkUse.optional().describe('Whether the times went through links, and at what cost; absent if not measured'),
   status: z.enum(['complete', 'interrupted', 'aborted', 'failed']),
   statusReason: z.string().optional().describe('Why, when it is not complete'),
   failedTeardown: z.string().optional().describe('The error of `teardown`, if it failed after a load that ran to its end'),
@@ -85,10 +83,7 @@ const scenarioResult = z.strictObject({
     .record(z.string(), z.unknown())
     .refine(isPlainJson, 'must be plain JSON: finite numbers, text, booleans, null, lists and objects of them')
     .describe('The scenario as it ran, defaults filled in'),
-  routes: z
-    .array(loadRoute)
-    .optional()
-    .describe('The HTTP routes of the loads, without requests that the user has named. Absent in older results'),
+  routes: z.array(loadRoute).describe('The HTTP routes of the loads, without requests that the user has named'),
   startedAt: timestamp,
   durationMs: ms,
   phases: z.array(z.strictObject({ phase, startMs: ms, endMs: ms })),
@@ -106,9 +101,7 @@ const scenarioResult = z.strictObject({
     ok: count,
     conditionNotMet: count
       .optional()
-      .describe(
-        'Operations that are ok and changed nothing, because a condition of theirs did not hold; absent in results of older versions',
-      ),
+      .describe('Operations that are ok and changed nothing, because a condition of theirs did not hold; absent if not measured'),
     fail: count,
     info: count,
     dropped: count,
@@ -118,22 +111,14 @@ const scenarioResult = z.strictObject({
     .array(headline)
     .optional()
     .describe('Like headline, but of requests. Present if a k6 script ran under faults, because its iterations hardly ever fail'),
-  headline: z
-    .array(headline)
-    .optional()
-    .describe(
-      'Main figures of each phase. The warm-up has its own entry only without a baseline; absent in results of older versions',
-    ),
+  headline: z.array(headline).describe('Main figures of each phase. The warm-up has its own entry only without a baseline'),
   faultRows: z
     .array(faultRow)
     .optional()
     .describe('Main figures during each fault, if there were several. Of requests, where requestHeadline is present'),
   loads: z
     .array(loadResult)
-    .optional()
-    .describe(
-      'Counts include the warm-up; `runningMs` and `okPerSecond` leave it out, unless a load had nothing else; absent in results of older versions',
-    ),
+    .describe('Counts include the warm-up; `runningMs` and `okPerSecond` leave it out, unless a load had nothing else'),
   network: z
     .array(networkResult)
     .optional()
@@ -142,9 +127,8 @@ const scenarioResult = z.strictObject({
     ),
   requests: z
     .array(requestFigures)
-    .optional()
     .describe(
-      'The figures that thresholds on requests judge. Times are milliseconds of service time. The first row is the total. Each load follows with its total and a row for each name, and then come the names that several loads share. Operations of any protocol count as requests, and so do the iterations of a flow that made no request. Absent in results of older versions',
+      'The figures that thresholds on requests judge. Times are milliseconds of service time. The first row is the total. Each load follows with its total and a row for each name, and then come the names that several loads share. Operations of any protocol count as requests, and so do the iterations of a flow that made no request',
     ),
   flows: z
     .array(flowFigures)
@@ -163,7 +147,7 @@ const scenarioResult = z.strictObject({
   subjects: z
     .array(subject)
     .optional()
-    .describe('Everything that can fail, with its counts in each entry of `phases`; absent in results of older versions'),
+    .describe('Everything that can fail, with its counts in each entry of `phases`; absent if not measured'),
   silences: z
     .array(loadSilences)
     .optional()
@@ -174,7 +158,7 @@ const scenarioResult = z.strictObject({
     .optional()
     .describe('Like `timeline`, but with the requests of flows in place of their iterations; absent without such requests'),
   script: scriptResult.optional().describe('Absent unless the loads come from a k6 script'),
-  users: z.array(loadUsers).optional().describe('Active virtual users over time; absent in results of older versions'),
+  users: z.array(loadUsers).optional().describe('Active virtual users over time; absent if not measured'),
   operationTimelines: operationTimelines.optional().describe('The same by operation; absent with one operation only'),
   links: z
     .array(linkResult)
@@ -212,15 +196,7 @@ const scenarioResult = z.strictObject({
     ),
   ...memberFields,
   roles: z.array(roleChange),
-  errors: z.array(z.strictObject({ code: z.string(), outcome, count })),
-  failures: z
-    .array(failure)
-    .optional()
-    .describe('The errors by load, operation, phase and message, most frequent first; absent in results of older versions'),
-  errorsByPhase: z
-    .array(z.strictObject({ phase, code: z.string(), outcome, count }))
-    .optional()
-    .describe('The errors by phase; failures has more detail. Absent in results of some older versions'),
+  failures: z.array(failure).describe('The errors by load, operation, phase and message, most frequent first'),
   operationsLost: count
     .optional()
     .describe('Operations that were acknowledged and did not survive; absent when no check could tell'),
@@ -228,15 +204,12 @@ const scenarioResult = z.strictObject({
   traces: scenarioTraces.optional().describe('Absent when the run was not traced'),
   outside: outsideUse.optional().describe('Present if the survey was kept away from servers outside the run'),
   dataGrowth: dataGrowth.optional().describe('How the cost of each route grows with the data. Only with --grow'),
-  diagnosis: diagnosis.optional().describe('Why it was slow or failed; absent in results of older versions'),
+  diagnosis: diagnosis.optional().describe('Why it was slow or failed; absent if not measured'),
   thresholds: z.array(thresholdResult),
   checks: z.array(checkResult).describe("Verdicts of the correctness checkers. A flow's named checks are in ownMetrics"),
-  checked: checkedOperations.optional().describe('What the verdict on correctness rests on; absent in results of older versions'),
+  checked: checkedOperations.optional().describe('What the verdict on correctness rests on; absent if not measured'),
   invalid: z.array(z.string()).describe('Why the numbers of this run must not be used; empty when they may'),
-  invalidKinds: z
-    .array(z.enum(['lateness', 'unproven-fault', 'other']))
-    .optional()
-    .describe('The kind of each entry of `invalid`; absent without any, and in results of older versions'),
+  invalidKinds: z.array(z.enum(['lateness', 'unproven-fault', 'other'])).describe('The kind of each entry of `invalid`'),
   lateness: z
     .array(z.string())
     .optional()
@@ -255,9 +228,7 @@ const scenarioResult = z.strictObject({
     .describe('Members whose every scrape failed, and spans that were refused, with the reasons'),
   verdicts: z.strictObject({
     fast: z.enum(['passed', 'failed', 'unknown', 'unchecked', 'invalid']),
-    correct: z
-      .enum(['valid', 'violated', 'unknown', 'unchecked'])
-      .describe('Verdict on the responses. Older versions counted the health of the nodes too'),
+    correct: z.enum(['valid', 'violated', 'unknown', 'unchecked']).describe('Verdict on the responses'),
     nodes: z
       .enum(['valid', 'violated', 'unknown'])
       .optional()
@@ -265,17 +236,12 @@ const scenarioResult = z.strictObject({
     explained: z.enum(['complete', 'partial']),
     changed: z.enum(['unchecked', 'same', 'faster', 'slower', 'inconclusive', 'incomparable']),
   }),
-  reasons: z
-    .array(reason)
-    .optional()
-    .describe('Why it did not pass, and warnings; absent while it runs, and in results of older versions'),
+  reasons: z.array(reason).optional().describe('Why it did not pass, and warnings; absent if the scenario has not been judged'),
   historyFiles: z.array(z.string()).describe('The operation histories, relative to the folder of run.json'),
   metricsFile: z
     .string()
     .optional()
-    .describe(
-      'The metrics of nodes and harness, second by second, relative to the folder of run.json; absent in results of older versions',
-    ),
+    .describe('The metrics of nodes and harness, second by second, relative to the folder of run.json; absent if not measured'),
 });
 export type ScenarioResult = z.infer<typeof scenarioResult>;
 
@@ -293,11 +259,7 @@ export const runSchema = z.strictObject({
   command: z.array(z.string()).describe('The arguments of the windtunnel command'),
   profile: z.string().optional(),
   environment,
-  yardstick: yardstick
-    .optional()
-    .describe(
-      'Speed of the machine: nanoseconds that fixed pieces of work took. Versions 0.17 and 0.18 measured it only for microbenchmarks',
-    ),
+  yardstick: yardstick.optional().describe('Speed of the machine: nanoseconds that fixed pieces of work took'),
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),

@@ -1,8 +1,6 @@
 // Names loads and operations in sentences, without the internal names that a user never wrote.
 
 import type { ScenarioResult } from './schema.ts';
-import { withoutSecrets } from './storage/secrets.ts';
-import { listFixedRoutes } from './routes/identify-route.ts';
 
 /** The name of the only load of a k6 script without `scenarios`. */
 const UNNAMED_LOAD = 'default';
@@ -70,17 +68,15 @@ const fixedNames = new WeakMap<object, ReadonlyMap<string, string>>();
  * Returns a name such as 'GET /orders' for each load that always sends one HTTP request. Results store such a request under its
  * method alone. The load is added where two have the same route.
  */
-export function showFixedRequests({ configuration = {}, routes }: RouteContext): ReadonlyMap<string, string> {
-  const known = fixedNames.get(routes ?? configuration);
+export function showFixedRequests({ routes = [] }: RouteContext): ReadonlyMap<string, string> {
+  const known = fixedNames.get(routes);
   if (known !== undefined) return known;
-  // An older result has no records, and may have secrets.
-  const fixed =
-    routes?.filter(({ isFixed }) => isFixed) ?? listFixedRoutes(withoutSecrets({ loads: configuration['loads'] }).loads);
+  const fixed = routes.filter(({ isFixed }) => isFixed);
   const byName = Map.groupBy(fixed, ({ name }) => name);
   const names = new Map(
     fixed.map(({ load, name }) => [load, byName.get(name)?.length === 1 ? name : `${showUrlNumber(load)}: ${name}`]),
   );
-  fixedNames.set(routes ?? configuration, names);
+  fixedNames.set(routes, names);
   return names;
 }
 
@@ -94,7 +90,7 @@ export function showLoadRow(load: string, scenario: RouteContext): string {
   return findUrlRoute(load, scenario) ?? `load ${load}`;
 }
 
-/** Returns the word for a figure of a request. Ids keep the word 'statements' of earlier releases. */
+/** Returns the word for a figure of a request. Ids have the word 'statements', which reports show as 'queries'. */
 export function showFigure(figure: string): string {
   return figure.replace(/\bstatements$/, 'queries');
 }

@@ -106,7 +106,7 @@ function isOnCalls(reason: Reason, { thresholds }: ScenarioResult): boolean {
 }
 
 /** A short load may be late, and still shows calls. A link or a generator that ended has spoiled the survey. */
-function findProblem({ status, statusReason, failedTeardown, invalid, invalidKinds = [] }: ScenarioResult): string | undefined {
+function findProblem({ status, statusReason, failedTeardown, invalid, invalidKinds }: ScenarioResult): string | undefined {
   if (status !== 'complete' && failedTeardown === undefined) return statusReason ?? status;
   return invalid.find((_, at) => invalidKinds[at] !== 'lateness');
 }

@@ -50,7 +50,6 @@ import { withoutSecrets } from '../result/storage/secrets.ts';
 import type { LoadSilences, Subject } from '../result/parts/subjects.ts';
 import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
-import { toOldOptions } from '../scenario/old-options.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import type { ThresholdTags } from '../scenario/thresholds.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
@@ -135,11 +134,12 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries ?? [], scenario.thresholds);
   const counted = countedOf(scenario, parts, phases);
-  const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
+  const loads = counted.loads.map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
   const { problems = [], hasUnsent = false, wasDelayed = false, keepsHeld = false } = parts.lateness ?? {};
-  const [errors, configuration] = [recorder.errors(), configurationOf(scenario)];
-  const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument }, keepsHeld);
+  const failures = recorder.failures();
+  const configuration = configurationOf(scenario);
+  const spoiled = findSpoiled({ thresholds, failures, configuration, instrument: parts.instrument }, keepsHeld);
   const late =
     scenario.script?.isAlone === true
       ? judgeGeneratorsOfScript(problems, wasDelayed ? spoiled : [])
@@ -179,9 +179,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
     roles: parts.watch.roles(parts.startedWallMs),
-    errors,
-    errorsByPhase: recorder.errorsByPhase(),
-    failures: recorder.failures(),
+    failures,
     ...(lost !== undefined && { operationsLost: lost }),
     instrument: parts.instrument,
     thresholds,
@@ -189,7 +187,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     checks,
     checked,
     invalid,
-    ...(invalid.length > 0 && { invalidKinds }),
+    invalidKinds,
     ...(late.lateness.length > 0 && { lateness: late.lateness }),
     verdicts: {
       fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
@@ -252,7 +250,7 @@ function countedOf(
     loads: loadResults(scenario, recorder, times, phases),
     ...(network.length > 0 && { network }),
     ...requestFiguresOf(recorder, Object.keys(scenario.loads), runningTime, scenario.script?.columns),
-    ...recordRoutes(scenario, recorder),
+    routes: recordRoutes(scenario, recorder),
     statistics: recorder.statistics(),
     ...recorder.operations.result(),
     ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),
@@ -398,7 +396,7 @@ function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts):
   };
 }
 
-function recordRoutes({ loads }: ValidScenario, recorder?: ResultParts['recorder']): Pick<ScenarioResult, 'routes'> {
+function recordRoutes({ loads }: ValidScenario, recorder?: ResultParts['recorder']): ScenarioResult['routes'] {
   const timed = new Set(recorder?.steps().map(({ load, operation }) => routeKey({ load, name: operation })));
   const ofFlows = recorder?.routes.list().filter((route) => timed.has(routeKey(route))) ?? [];
   // The query of a name is hidden already, but for the words that tell it from others.
@@ -408,7 +406,7 @@ function recordRoutes({ loads }: ValidScenario, recorder?: ResultParts['recorder
     ...withoutSecrets(route),
     name: hideInPath(route.name),
   }));
-  return fixed.length + ofFlows.length === 0 ? {} : { routes: [...fixed, ...ofFlows] };
+  return [...fixed, ...ofFlows];
 }
 
 /** Returns the scenario for run.json, without secrets and without file paths, which mean nothing on another machine. */
@@ -418,8 +416,7 @@ function configurationOf({
   script: _script,
   ...scenario
 }: ValidScenario): Record<string, unknown> {
-  const stored = { ...scenario, ...toOldOptions(scenario.system) };
-  return withoutSecrets(JSON.parse(JSON.stringify(stored)) as Record<string, unknown>, secretOptions(scenario));
+  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
 }
 
 type KnownParts = 'seed' | 'members' | 'startedWallMs' | 'recorder' | 'network' | 'tracker' | 'times' | 'watch';
@@ -453,8 +450,6 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
       proof: { proven: false, observations: [] },
     })),
     roles: watch.roles(startedWallMs),
-    errors: recorder.errors(),
-    errorsByPhase: recorder.errorsByPhase(),
     failures: recorder.failures(),
   };
 }
@@ -475,20 +470,24 @@ export function failedResult(scenario: ValidScenario, seed: number, startedWallM
     seed,
     nodes: [],
     configuration: configurationOf(scenario),
-    ...recordRoutes(scenario),
+    routes: recordRoutes(scenario),
     startedAt: new Date(startedWallMs).toISOString(),
     durationMs: 0,
     phases: [],
     totals: { scheduled: 0, started: 0, ok: 0, fail: 0, info: 0, dropped: 0, okPerSecond: 0 },
+    headline: [],
+    loads: [],
+    requests: [],
     statistics: [],
     timeline: [],
     faults: [],
     roles: [],
-    errors: [],
+    failures: [],
     instrument: { lag: { max: 0 }, eventLoopDelay: { p99: 0, max: 0 }, cpu: 0, dropped: 0 },
     thresholds: [],
     checks: [],
     invalid: [],
+    invalidKinds: [],
     verdicts: { fast: 'unchecked', correct: 'unchecked', explained: 'partial', changed: 'unchecked' },
     historyFiles: [],
   };

@@ -40,7 +40,7 @@ export function recordRoutes(reading: SurveyReading, ofLoad: readonly SentReques
     const figures =
       single.length < (isOfSuite(single) ? 1 : MIN_REQUESTS)
         ? undefined
-        : markUnseen(computeFigures(single, reading.links), reading);
+        : omitUnseen(computeFigures(single, reading.links), reading);
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
     const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
@@ -123,16 +123,19 @@ function explainGap({ gaps: [gap] }: SurveyReading): string | undefined {
   return gap && `some calls were not seen, because ${gap.reason}`;
 }
 
-/** Released programs read these counts in every route, so a 0 that nobody has measured is marked, and not left out. */
-function markUnseen(figures: RouteFigures, { hasLinks, hasStatements, sqlite }: SurveyReading): RouteFigures {
+/** A count of 0 is no measurement if some traffic could not be read. */
+function omitUnseen(figures: RouteFigures, { hasLinks, hasStatements, sqlite }: SurveyReading): RouteFigures {
   const hasUnread = figures.links.some(({ unread }) => unread);
   const isBlind = !hasLinks || hasUnread;
   const missesStatements = hasUnread || !(hasStatements ?? hasLinks) || sqlite?.whyUnseen !== undefined;
   const notSeen = [
-    ...(figures.statements.max === 0 && missesStatements ? (['statements', 'rows'] as const) : []),
-    ...(figures.calls.max === 0 && isBlind ? (['calls'] as const) : []),
+    ...(figures.statements?.max === 0 && missesStatements ? (['statements', 'rows'] as const) : []),
+    ...(figures.calls?.max === 0 && isBlind ? (['calls'] as const) : []),
   ];
-  return notSeen.length === 0 ? figures : { ...figures, notSeen };
+  if (notSeen.length === 0) return figures;
+  const seen = { ...figures, notSeen };
+  for (const quantity of notSeen) delete seen[quantity];
+  return seen;
 }
 
 function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]): RouteFigures {

@@ -8,7 +8,7 @@ import { reasonsFor } from './decide.ts';
 import { hasTooManyFailures } from './default-thresholds.ts';
 import { isLateness } from './lateness.ts';
 
-/** Doubts about the measurement. They are listed, because older results give them the exit code of the failures beside them. */
+/** Doubts about the measurement. They never blame the system, whatever their exit code. */
 const DOUBTS: ReadonlySet<Reason['kind']> = new Set([
   'invalid',
   'unproven-fault',
@@ -37,7 +37,7 @@ export function isLocalDoubt(reason: Reason, { thresholds }: ScenarioResult): bo
 /** Whether a doubt outranks missed thresholds. No doubt excuses failed operations, and lateness hides no wrong result. */
 export function spoilsOthers(doubt: Reason, scenario: ScenarioResult): boolean {
   if (doubt.kind === 'undecided-threshold' || isLateness(doubt, scenario) || isLocalDoubt(doubt, scenario)) return false;
-  return scenario.script?.onlyThresholds === true || !reasonsFor(scenario).some((reason) => showsFailures(reason, scenario));
+  return !reasonsFor(scenario).some((reason) => showsFailures(reason, scenario));
 }
 
 function showsFailures(reason: Reason, { thresholds }: ScenarioResult): boolean {

@@ -1,7 +1,7 @@
 // Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { classifyInvalid, hasNoSuccess, isAboutFailures, isUnmeasured, loadsWithoutSuccess } from '../result/evidence.ts';
+import { hasNoSuccess, isAboutFailures, isUnmeasured, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { LoadResult, ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
@@ -18,10 +18,7 @@ import { findStillSlow } from './still-slow.ts';
 import { neverSucceeded, tooManyFailures } from './subject-failures.ts';
 import { outlastsTest, withScriptReasons } from './script-reasons.ts';
 
-/**
- * Returns the reasons that a result has recorded. Results of earlier releases have recorded no reasons, so their reasons are
- * computed now.
- */
+/** Returns the reasons that a result has recorded. If it has not been judged yet, they are computed now. */
 export function reasonsFor(scenario: ScenarioResult): readonly Reason[] {
   return scenario.reasons ?? decide(scenario);
 }
@@ -76,7 +73,7 @@ function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' |
 
 /** Warns of a late generator, unless it has made the run invalid. */
 function warnOfLateness(scenario: ScenarioResult): Reason[] {
-  const isWarned = (scenario.lateness ?? []).length > 0 && !classifyInvalid(scenario).includes('lateness');
+  const isWarned = (scenario.lateness ?? []).length > 0 && !scenario.invalidKinds.includes('lateness');
   return isWarned ? [{ kind: 'late-generator', exitCode: EXIT.passed }] : [];
 }
 

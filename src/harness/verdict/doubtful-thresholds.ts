@@ -14,7 +14,7 @@ interface Written extends MetricSelector {
 }
 
 export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' | 'subjects' | 'ownMetrics'>): Reason[] {
-  // A result without `subjects` comes from an earlier release, which did not have these rules.
+  // Without counted subjects, the recorded thresholds stand as they are.
   if (scenario.subjects === undefined) return [];
   const written = scenario.thresholds.flatMap(({ metric, threshold, isDefault, script }, at): Written[] =>
     isDefault === true || script !== undefined

@@ -7,7 +7,6 @@ import type { Reason } from '../result/parts/reasons.ts';
 import { isUnanswered, type Silence } from '../result/parts/subjects.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { parseExpression, parseMetric } from '../scenario/thresholds.ts';
-import { classifyInvalid } from '../result/evidence.ts';
 
 /** Metrics that are a rate whatever their aggregation. A flow's own trend counts too, because most trends are times. */
 const RATES: ReadonlySet<string> = new Set(['event_rate', 'knee', 'cpu', 'disk_read', 'disk_written', 'trend']);
@@ -18,7 +17,7 @@ const AMOUNTS: ReadonlySet<string> = new Set(['operations', 'requests', 'events'
 /** Metrics that count failed operations, of which some may have timed out. */
 const FAILURES: ReadonlySet<string> = new Set(['operations_failed', 'requests_failed', 'errors']);
 
-type JudgedThresholds = Pick<ScenarioResult, 'thresholds' | 'errors' | 'instrument' | 'configuration'>;
+type JudgedThresholds = Pick<ScenarioResult, 'thresholds' | 'failures' | 'instrument' | 'configuration'>;
 
 /**
  * Returns the thresholds that may have been decided by the generators, if those were late.
@@ -31,9 +30,9 @@ export function findSpoiled(result: JudgedThresholds, keepsHeld = false): Thresh
 }
 
 /** Whether all failures are timeouts, and a generator stalled for so long that operations timed out before they were sent. */
-function mayHaveCausedTimeouts({ errors, instrument, configuration }: JudgedThresholds): boolean {
+function mayHaveCausedTimeouts({ failures, instrument, configuration }: JudgedThresholds): boolean {
   const stallMs = Math.max(instrument.lag.max, instrument.eventLoopDelay.max);
-  const isTimeoutsOnly = errors.length > 0 && isUnanswered(errors);
+  const isTimeoutsOnly = failures.length > 0 && isUnanswered(failures);
   return isTimeoutsOnly && stallMs >= Number(configuration['operationTimeoutMs']);
 }
 
@@ -125,5 +124,5 @@ function describeLoss(spoiled: readonly ThresholdResult[], hasUnsent: boolean, s
 
 /** Whether a reason says that a late generator made the scenario invalid. */
 export function isLateness(reason: Reason, scenario: ScenarioResult): boolean {
-  return reason.kind === 'invalid' && classifyInvalid(scenario)[reason.invalid] === 'lateness';
+  return reason.kind === 'invalid' && scenario.invalidKinds[reason.invalid] === 'lateness';
 }

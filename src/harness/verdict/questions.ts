@@ -106,7 +106,7 @@ export function describeAnswer(question: BlockingQuestion): string {
 
 /**
  * Says how much was judged, such as 'Judged: 41 of 43 routes. Outside the scope: 1 threshold.' A thing counts as judged if one
- * of its questions failed, or if none is open. Empty for an older result, which has no questions.
+ * of its questions failed, or if none is open. Empty without questions.
  * @param showRoute formats the name of a route that is outside the scope
  */
 export function describeCoverage(questions: readonly Question[] = [], showRoute = (name: string): string => name): string {

@@ -26,7 +26,6 @@ const REMARKS: ReadonlySet<Reason['kind']> = new Set([
   'redirected',
   'still-slow',
   'late-generator',
-  'only-thresholds',
 ]);
 
 /** Makes the sentence for a reason. It has no influence on the answer. */
@@ -82,7 +81,7 @@ function answerCoveredThresholds(
   const topics = new ScenarioTopics(scenario.name);
   const answer = { answer: 'failed', exitCode: cause.exitCode, summary: summariseFailure(cause, all), reason: '' } as const;
   return scenario.thresholds
-    .filter((each) => !each.passed && each.undecided !== true && each.onlyWarns !== true && isAboutFailures(each))
+    .filter((each) => !each.passed && each.undecided !== true && isAboutFailures(each))
     .map((each) => ({ ...topics.threshold(each), ...answer }));
 }
 
@@ -135,19 +134,19 @@ function listOutsideScope({ name, faults, skippedFaults = [], casualties = [] }:
 
 /** Lists the questions that the result has data on, each with whether that data shows it to hold. */
 function listEvidence(scenario: ScenarioResult): (readonly [PlannedQuestion, boolean])[] {
-  const { name, status, loads = [], thresholds, checks, faults, verdicts, script } = scenario;
+  const { name, status, loads = [], thresholds, checks, faults, verdicts } = scenario;
   const topics = new ScenarioTopics(name);
   const invalid = reasonsFor(scenario).filter(({ kind }) => kind === 'invalid');
   const isSound = status === 'complete' && invalid.every((reason) => isLateness(reason, scenario));
-  const spoiled = isSound && invalid.length > 0 && script?.onlyThresholds !== true ? findSpoiled(scenario) : [];
-  // An older result has no subjects.
+  const spoiled = isSound && invalid.length > 0 ? findSpoiled(scenario) : [];
+  // If the subjects were not counted, the totals of the load must do.
   const hasCounts = (load: string): boolean => scenario.subjects?.some((subject) => subject.load === load) ?? true;
   return [
     [topics.scenario(), status === 'complete' || status === 'aborted'],
     ...loads.map(({ load, ended, failed }) => [topics.load(load), isSound && ended > failed && hasCounts(load)] as const),
-    ...omitImplied(thresholds)
-      .filter(({ onlyWarns }) => onlyWarns !== true)
-      .map((result) => [topics.threshold(result), isSound && result.passed && !spoiled.includes(result)] as const),
+    ...omitImplied(thresholds).map(
+      (result) => [topics.threshold(result), isSound && result.passed && !spoiled.includes(result)] as const,
+    ),
     ...(verdicts.correct === 'unchecked' ? [] : [[topics.correctness(), verdicts.correct !== 'unknown'] as const]),
     ...checks.map((check) => [topics.check(nameOfCheck(check)), check.verdict === 'valid'] as const),
     ...topics.faults(faults).map((asked, at) => [asked, faults[at]?.proof.proven === true] as const),

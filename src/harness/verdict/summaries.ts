@@ -27,7 +27,6 @@ const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
   ['stopped-working', 'the system stopped working'],
   ['outage', 'the system had an outage'],
   ['no-progress', 'the system made no progress'],
-  ['no-response', 'nothing succeeded'],
   ['redirected', 'the load only reached a login page'],
   ['never-succeeded', 'something never succeeded'],
   ['too-many-failures', 'too many failures'],

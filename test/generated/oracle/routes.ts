@@ -51,7 +51,8 @@ function checkCounts({ name, figures, open }: SurveyedRoute, served: readonly Jo
   for (const quantity of ['statements', 'rows', 'calls'] as const) {
     if (quantity === 'rows' && skipsRows) continue;
     const truths = [...new Set(served.map((each) => each[quantity]))];
-    const { min, max } = figures[quantity];
+    // Every link here can be read, so a count may be absent only if the application made none.
+    const { min, max } = figures[quantity] ?? { min: 0, max: 0 };
     const isRight =
       open === undefined ? truths.includes(min) && truths.includes(max) : truths.some((each) => min <= each && each <= max);
     const detail = `Windtunnel counted ${min} to ${max} ${quantity} for ${name} (${open ?? 'exact'}), but the application made ${truths.join(' or ')}`;

@@ -95,5 +95,5 @@ function compareResults(original: Played, variant: Played): string | undefined {
 
 function readExactCount({ trial, outcome }: Played, key: string): number | undefined {
   const row = outcome.run?.survey?.routes.find(({ name }) => namesRoute(name, trial.application, key));
-  return row?.open === undefined ? row?.figures?.statements.max : undefined;
+  return row?.open === undefined ? row?.figures?.statements?.max : undefined;
 }

@@ -6,11 +6,11 @@ import { routeKey } from '../../observe/calls/call.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import { withoutForwarded } from '../../observe/calls/forwarded-calls.ts';
 import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
-import { percentilesMs } from '../../result/parts/latency.ts';
 import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
 import { showFixedRequests, showRow } from '../../result/shown-names.ts';
-import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+
+export { mergeTimes } from '../../result/statistics/merge-times.ts';
 
 interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'failed' | 'timed'> {
   readonly kind: 'request' | 'iteration' | 'step';
@@ -34,13 +34,13 @@ export interface RequestRow extends RowFigures {
   readonly responseBytes: number | undefined;
 }
 
-/** Returns the rows of a result of any version. A total is left out if it would repeat another row. */
+/** Returns the rows of a result. A total is left out if it would repeat another row. */
 export function requestRows(scenario: ScenarioResult): RequestRow[] {
-  const { requests = listSuiteRequests(scenario), flows = [] } = scenario;
+  const { flows = [] } = scenario;
+  const requests = listSuiteRequests(scenario) ?? scenario.requests;
   const cells = groupCells(scenario);
   const surveyed = new Map(scenario.survey?.routes.map((route) => [routeKey(route), route]));
-  const all: RowFigures[] =
-    requests === undefined ? computeRows(cells) : [...requests.map((row) => ({ ...row, kind: 'request' as const })), ...flows];
+  const all: RowFigures[] = [...requests.map((row) => ({ ...row, kind: 'request' as const })), ...flows];
   const single = all.filter(({ load, name }) => load !== undefined && name !== undefined);
   const countParts = (row: RowFigures): number => single.filter((each) => each.kind === row.kind && covers(row, each)).length;
   const hasOneLoad = new Set(single.flatMap(({ kind, load }) => (kind === 'request' ? [load] : []))).size < 2;
@@ -79,16 +79,7 @@ function listSuiteRequests({ survey }: ScenarioResult): Omit<RowFigures, 'kind'>
   return survey?.suite && survey.routes.map(({ load, name, sent, failed }) => ({ load, name, count: sent, failed, timed: 0 }));
 }
 
-/** Merges the response times of the successes after the warm-up, or of the warm-up if the cells have no other phase. */
-export function mergeTimes(cells: readonly Statistic[]): LatencyHistogram {
-  const later = cells.filter(({ phase }) => phase !== 'warmup');
-  const times = new LatencyHistogram();
-  for (const { outcome, responseTime } of later.length > 0 ? later : cells)
-    if (outcome === 'ok') times.merge(LatencyHistogram.decode(responseTime.histogram));
-  return times;
-}
-
-/** Returns the mean size of a named request's successful responses. Undefined for results of older versions. */
+/** Returns the mean size of a named request's successful responses. Undefined if no bytes were counted. */
 export function meanResponseBytes({ load, name }: RowName, { network = [] }: ScenarioResult): number | undefined {
   const own = network
     .flatMap((each) => ((load ?? each.load) === each.load ? (each.statuses ?? []) : []))
@@ -111,7 +102,7 @@ function findCalls(
   if (own?.open === true) return undefined;
   // The totals of a survey's own system belong to other requests than these.
   if (survey?.ownSystem !== undefined) return own;
-  if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
+  if (own !== undefined || calls === undefined || count === 0 || count !== requests[0]?.count) return own;
   const perRequest = (total: number): PerRequest => {
     const mean = Number((total / count).toFixed(1));
     return { min: mean, median: mean, max: mean };
@@ -149,36 +140,13 @@ function labelRow({ kind, load, name }: RowFigures, scenario: ScenarioResult, ro
 
 type CellsByKind = Readonly<Record<RowFigures['kind'], readonly Statistic[]>>;
 
-function groupCells({ statistics, steps = [], requests, flows = [] }: ScenarioResult): CellsByKind {
+function groupCells({ statistics, steps = [], flows = [] }: ScenarioResult): CellsByKind {
   const inFlows = steps.filter(({ isRequest }) => isRequest);
   const isIteration = ({ load, operation }: Statistic): boolean =>
-    requests === undefined
-      ? inFlows.some((each) => each.load === load)
-      : flows.some((row) => row.kind === 'iteration' && row.load === load && row.name === operation);
+    flows.some((row) => row.kind === 'iteration' && row.load === load && row.name === operation);
   return {
     request: [...statistics.filter((cell) => !isIteration(cell)), ...inFlows],
     iteration: statistics.filter(isIteration),
     step: steps.filter(({ isRequest }) => isRequest !== true),
   };
-}
-
-/** Computes the rows for results of older versions, which have only histograms. */
-function computeRows(cells: CellsByKind): RowFigures[] {
-  const compute = (kind: RowFigures['kind'], own: readonly Statistic[], name: RowName): RowFigures => {
-    const times = mergeTimes(own);
-    return {
-      kind,
-      ...name,
-      count: sum(own, ({ count }) => count),
-      failed: sum(own, ({ outcome, count }) => (outcome === 'ok' ? 0 : count)),
-      timed: times.count,
-      responseTime: percentilesMs(times, 'p50', 'p95', 'p99'),
-    };
-  };
-  const named = (['request', 'iteration', 'step'] as const).flatMap((kind) =>
-    [...Map.groupBy(cells[kind], ({ load, operation }) => `${load}\n${operation}`).values()].map((own) =>
-      compute(kind, own, { load: own[0]?.load, name: own[0]?.operation }),
-    ),
-  );
-  return [compute('request', cells.request, {}), ...named];
 }

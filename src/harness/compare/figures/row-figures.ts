@@ -1,4 +1,4 @@
-// Selects the figures of each row that `compare` and `history` follow, with ids that are the same for results of all versions.
+// Selects the figures of each row that `compare` and `history` follow, and gives each an id.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { RequestQuantity } from '../../result/documents/comparison.ts';
@@ -9,7 +9,7 @@ import { type RequestRow, requestRows } from './request-rows.ts';
 export const COMPARED_PERCENTILES = ['p50', 'p95', 'p99'] as const;
 
 export interface IdentifiedRow extends RequestRow {
-  /** The start of the `metric` in JSON. Programs and `--metric` rely on it, so it keeps the words of earlier releases. */
+  /** The start of the `metric` in JSON. It names a series of `history`, so it must not change with the label. */
   readonly id: string;
   /** Set for a row with the times of one phase of a run with faults. */
   readonly phase?: Phase;
@@ -58,7 +58,7 @@ export function nameRow({ label, labelWithPath }: RequestRow): { row: string; la
 
 export interface RecordedCount {
   readonly value: number;
-  /** Absent for a mean or a share, and in the results of older versions. */
+  /** Absent for a mean or a share, and if single requests were not recorded. */
   readonly samples?: StoredSamples | undefined;
 }
 

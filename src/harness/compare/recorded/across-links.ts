@@ -27,12 +27,11 @@ export function findFlagsForLinks({ configuration }: ScenarioResult): string | u
 /** Returns the flags of `run` that remove the links of a run. Undefined if its scenario needs them. */
 export function findFlagsWithoutLinks({ linkUse, configuration }: ScenarioResult): string | undefined {
   if (linkUse?.keptFor !== undefined) return undefined;
-  // The run may be repeated with the version that made it. In 0.18, a cluster keeps its links despite --read-calls off.
   const isCluster = linkOptions.safeParse(configuration).data?.system?.links !== undefined;
   return isCluster ? '--links off' : '--read-calls off';
 }
 
-/** Returns the reason with its remedy. HEAD comes first, because BASE may be the result of an older version or machine. */
+/** Returns the reason with its remedy. HEAD comes first, because BASE may be hard to record again. */
 export function explainLinkedSide(linked: LinkedSide, base: ScenarioResult, head: ScenarioResult): string {
   const ofHead = linked === 'HEAD' ? findFlagsWithoutLinks(head) : findFlagsForLinks(head);
   const ofBase = linked === 'BASE' ? findFlagsWithoutLinks(base) : findFlagsForLinks(base);

@@ -3,10 +3,10 @@
 import { sum } from '../../../runtime/sum.ts';
 import { routeKey } from '../../observe/calls/call.ts';
 import type { RequestFigures } from '../../result/parts/requests.ts';
-import { parseRoute } from '../../result/routes/parse-names.ts';
 import { listSlugPatterns } from '../../result/routes/slugs.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
-import { mergeTimes } from '../figures/request-rows.ts';
+import { summariseTimes } from '../../result/parts/latency.ts';
+import { mergeTimes } from '../../result/statistics/merge-times.ts';
 
 interface Named {
   readonly load?: string | undefined;
@@ -27,7 +27,7 @@ export function alignRoutes(scenario: ScenarioResult, other: ScenarioResult): Sc
   return {
     ...scenario,
     steps,
-    requests: requests && group(requests).flatMap((rows) => joinRows(rows, steps)),
+    requests: group(requests).flatMap((rows) => joinRows(rows, steps)),
     calls: calls && { ...calls, routes: keepUnmixed(calls.routes) },
     survey: survey && { ...survey, routes: keepUnmixed(survey.routes) },
     network: network?.map((each) => ({
@@ -42,9 +42,8 @@ function findOtherNames({ steps = [], routes = [] }: ScenarioResult, other: Scen
   const records = new Map(routes.map((route) => [keyOf(route), route]));
   const names = new Map<string, string>();
   for (const row of steps.map(nameCell)) {
-    if (inOther.has(keyOf(row))) continue;
-    // An older result has no records.
-    const route = records.get(keyOf(row)) ?? parseRoute(row.name);
+    const route = records.get(keyOf(row));
+    if (route === undefined || inOther.has(keyOf(row))) continue;
     const candidates = listSlugPatterns(route).map(({ name }) => name);
     const name = candidates.find((each) => inOther.has(keyOf({ ...row, name: each })));
     if (name !== undefined) names.set(keyOf(row), name);
@@ -57,7 +56,6 @@ function joinRows(rows: readonly RequestFigures[], steps: readonly Statistic[]):
   const [first] = rows;
   if (first === undefined || rows.length === 1) return rows;
   const times = mergeTimes(steps.filter((cell) => keyOf(nameCell(cell)) === keyOf(first)));
-  const msAt = (percentile: number): number => times.nearestRank(percentile) / 1_000;
   return [
     {
       load: first.load,
@@ -68,9 +66,7 @@ function joinRows(rows: readonly RequestFigures[], steps: readonly Statistic[]):
       okPerSecond: sum(rows, ({ okPerSecond }) => okPerSecond),
       inWarmUp: sum(rows, ({ inWarmUp }) => inWarmUp),
       timed: times.count,
-      ...(times.count > 0 && {
-        responseTime: { mean: times.mean / 1_000, p50: msAt(50), p95: msAt(95), p99: msAt(99), max: msAt(100) },
-      }),
+      ...(times.count > 0 && { responseTime: summariseTimes(times) }),
     },
   ];
 }

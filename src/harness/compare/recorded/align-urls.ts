@@ -1,6 +1,5 @@
 // Pairs the loads of --url by their routes. Such loads are only numbered, and two runs may list their URLs in another order.
 
-import { listFixedRoutes } from '../../result/routes/identify-route.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { isUrlLoad } from '../../result/shown-names.ts';
 import { byName } from './choose-results.ts';
@@ -21,7 +20,7 @@ export function alignUrls(base: ScenarioResult, head: ScenarioResult): ScenarioR
   }) as ScenarioResult;
 }
 
-function listUrlLoads({ configuration }: ScenarioResult): Map<string, { readonly load: string }> {
-  const routes = listFixedRoutes(configuration['loads']).filter(({ load }) => isUrlLoad(load));
-  return byName(routes, ({ name }) => name);
+function listUrlLoads({ routes }: ScenarioResult): Map<string, { readonly load: string }> {
+  const ofUrls = routes.filter(({ load, isFixed }) => isFixed && isUrlLoad(load));
+  return byName(ofUrls, ({ name }) => name);
 }

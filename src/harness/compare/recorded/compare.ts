@@ -46,7 +46,6 @@ import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
 import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
-import { withoutStoredTokens } from './stored-tokens.ts';
 import { alignUrls } from './align-urls.ts';
 import { alignRoutes } from './align-routes.ts';
 
@@ -60,7 +59,7 @@ export function describeNoise(factor: number): string {
  */
 const MIN_GROWTH = 1.5;
 
-/** Compares two runs, or all runs of two commits. They must come from `readRun`, which refuses other schemas. */
+/** Compares two runs, or all runs of two commits. */
 export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSide, scope: ComparisonScope = {}): Comparison {
   const [base, head] = [toSide(before), toSide(after)];
   const scenarios = pairScenarios(base, head).map(withAlignedUrls);
@@ -117,9 +116,7 @@ function describeCrowding(pairs: readonly Paired<ScenarioResult>[]): string[] {
 }
 
 function toSide(side: Run | ComparedSide): ComparedSide {
-  if (!('runs' in side)) return { runs: [withoutStoredTokens(side)] };
-  const [first, ...more] = side.runs;
-  return { ...side, runs: [withoutStoredTokens(first), ...more.map(withoutStoredTokens)] };
+  return 'runs' in side ? side : { runs: [side] };
 }
 
 /** Returns the factor that a change must exceed to be called slower or faster. */

@@ -1,8 +1,6 @@
 // Checks whether two runs of a scenario had the same load. The same name does not guarantee that.
 
-import { wentThroughLinks } from '../../result/link-use.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { withoutSecrets } from '../../result/storage/secrets.ts';
 import type { LinkedSide } from './across-links.ts';
 
 /** Configuration keys that do not affect the measurements. `readCalls` and `passes` matter only if they add links. */
@@ -17,48 +15,32 @@ const WITHOUT_INFLUENCE = new Set([
   'backgroundWork',
 ]);
 
-/** Default values that only some releases wrote into a result's configuration. */
+/** An option with its default value equals an option that is left out. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };
 
-/** Matches fault options whose names ended in 'Ms' in the first release. */
-const OLD_DURATION = /^(delay|every|jitter|offset|retransmit)Ms$/;
-
-/** Returns the part of a scenario's configuration that affects its times. Removes secrets, which older results contain. */
+/** Returns the part of a scenario's configuration that affects its times. */
 export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): Record<string, unknown> {
-  const {
-    system,
-    cluster = system,
-    target: _,
-    ...kept
-  } = Object.fromEntries(Object.entries(withoutSecrets(configuration)).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
+  const { system, ...kept } = Object.fromEntries(Object.entries(configuration).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
+  const reads = isObject(system) ? system['reads'] : undefined;
   // Include the seed if the scenario has a nemesis, because the seed then decides which faults happen.
   const drawn = configuration['nemesis'] === undefined ? {} : { seed };
-  return alike({ ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn }) as Record<string, unknown>;
+  return normalise({ ...kept, reads, target, nodes: nodes.length, ...drawn }) as Record<string, unknown>;
 }
 
-/** Normalises the names and order of a configuration's keys, so that results of different releases compare equal. */
-function alike(value: unknown, isFault = false): unknown {
-  if (Array.isArray(value)) return value.map((each) => alike(each, isFault));
+/** Sorts the keys and drops the defaults, so that equal loads have the same JSON. */
+function normalise(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(normalise);
   if (!isObject(value)) return value;
   const isDefault = (key: string) =>
     DEFAULTS[key] === shown(value[key]) || (key === 'target' && value['kind'] === 'partition' && value[key] === 'leader');
-  const entries = Object.entries(value)
-    .filter(([key]) => !isDefault(key))
-    .map(
-      ([key, each]) => [isFault ? key.replace(OLD_DURATION, '$1') : key, alike(each, key === 'faults' || key === 'mix')] as const,
-    );
-  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+  const keys = Object.keys(value).filter((key) => !isDefault(key));
+  return Object.fromEntries(keys.sort().map((key) => [key, normalise(value[key])]));
 }
 
-/** Older results have `reads` in `cluster`, not in `system`. */
-function howReached(cluster: unknown): Record<string, unknown> {
-  const { reads } = (cluster ?? {}) as Record<string, unknown>;
-  return { reads };
-}
-
-/** Returns the only side whose times went through links. Undefined if both did, neither did, or an older result does not tell. */
+/** Returns the only side whose times went through links. Undefined if both did, neither did, or a result does not tell. */
 export function findLinkedSide(base: ScenarioResult, head: ScenarioResult): LinkedSide | undefined {
-  const [before, after] = [base, head].map(wentThroughLinks);
+  const before = base.linkUse?.used;
+  const after = head.linkUse?.used;
   if (before === undefined || after === undefined || before === after) return undefined;
   return before ? 'BASE' : 'HEAD';
 }

@@ -18,7 +18,6 @@ export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
   if (base.sized !== undefined || head.sized !== undefined) return [];
   const common = { kind: 'microbenchmark', name: base.id, unit: 'ns', better: 'lower' } as const;
   const median = { ...common, metric: 'median', ...sides(medianOf(base), medianOf(head)) };
-  // Results of older versions have no quiet time.
   const quiet =
     base.quietTimes !== undefined && head.quietTimes !== undefined
       ? [{ ...common, metric: 'quiet time', base: describeQuietTime(base.quietTimes), head: describeQuietTime(head.quietTimes) }]

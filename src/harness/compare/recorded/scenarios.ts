@@ -12,7 +12,7 @@ import { describeDifferences } from './describe-differences.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, failsMuchMore } from '../figures/request-counts.ts';
-import { mergeTimes } from '../figures/request-rows.ts';
+import { mergeTimes } from '../../result/statistics/merge-times.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 import { alignRoutes } from './align-routes.ts';
 import { askAboutRequests } from './request-questions.ts';
@@ -75,7 +75,6 @@ export function compareScenario(
       return doubtImprovement(judgeOne(each, ofAll), row.kind === 'request' ? counts : requests);
     }),
   );
-  // Older results lack some totals, which is no difference between the runs.
   const onlyIn = (one: typeof before, other: typeof before): string[] =>
     [...one.values()]
       .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))

@@ -1,6 +1,5 @@
 // Finds the scenarios whose times began a new series because links were added or removed, as an upgrade may do.
 
-import { wentThroughLinks } from '../../result/link-use.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findFlagsForLinks, findFlagsWithoutLinks } from '../recorded/across-links.ts';
 import { loadOf } from '../recorded/configurations.ts';
@@ -14,7 +13,7 @@ export interface PlacedScenario {
 
 /** A result that does not tell had faults on its network, and those use links unless they act on packets. */
 export function isLinked(scenario: ScenarioResult): boolean {
-  return wentThroughLinks(scenario) ?? true;
+  return scenario.linkUse?.used ?? true;
 }
 
 /**

@@ -15,7 +15,6 @@ import {
   TRENDS_VERSION,
   unitOfQuantity,
 } from '../../result/documents/trends.ts';
-import { withoutStoredTokens } from '../recorded/stored-tokens.ts';
 import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
@@ -36,7 +35,6 @@ import { acceptSkipped, listSelection } from '../recorded/scope.ts';
 import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
-import { listFixedRoutes } from '../../result/routes/identify-route.ts';
 
 interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
@@ -69,10 +67,7 @@ export type Recorded = Run | Gate | Recording;
 
 export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Trends {
   const { since: range, skip, metric, graph: { hashes } = NO_COMMITS } = options;
-  const { trends, measured } = collectSeries(
-    runs.map((run) => (run.schema === 'windtunnel-run' ? withoutStoredTokens(run) : run)),
-    options,
-  );
+  const { trends, measured } = collectSeries(runs, options);
   if (range === undefined) return { ...trends, questions: askWithoutRange(trends) };
   const { since, questions } = judgeRange(trends, { ...range, hashes, measured, isFiltered: metric !== undefined });
   return { ...trends, since, questions: acceptSkipped(questions, skip) };
@@ -290,7 +285,7 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     const better = unit === 'per second' ? 'higher' : 'lower';
     return value === undefined ? [] : [{ metric: `${name} ${metric}`, unit, better, value, condition, ...more }];
   };
-  const fixed = listFixedRoutes(scenario.configuration['loads']);
+  const fixed = scenario.routes.filter(({ isFixed }) => isFixed);
   const ofRows = identifyRows(scenario).flatMap((row) => {
     const paths = fixed.flatMap(({ load, method, path }) => (load === row.load ? `${method} ${path}` : []));
     const label = (figure: string): Partial<TrendReading> => ({

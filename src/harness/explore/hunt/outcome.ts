@@ -4,7 +4,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import { nameSubject } from '../../report/text/verdict/subject-sentences.ts';
-import { CHECK_FAILED, classifyInvalid, loadsWithCheck, nameOfCheck } from '../../result/evidence.ts';
+import { CHECK_FAILED, loadsWithCheck, nameOfCheck } from '../../result/evidence.ts';
 import type { Finding, HuntTry } from '../../result/documents/hunt.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
@@ -68,7 +68,7 @@ function findUndecided(reasons: readonly Reason[], scenario: ScenarioResult): Ou
   if (scenario.status === 'interrupted') return undefined;
   const hasEffect = scenario.faults.some(({ proof }) => proof.proven);
   const open = reasons.filter((reason) => {
-    if (reason.kind === 'invalid') return hasEffect && classifyInvalid(scenario)[reason.invalid] !== 'unproven-fault';
+    if (reason.kind === 'invalid') return hasEffect && scenario.invalidKinds[reason.invalid] !== 'unproven-fault';
     return reason.kind !== 'unproven-fault' && reason.kind !== 'unfinished-fault';
   });
   if (open.length === 0) return undefined;

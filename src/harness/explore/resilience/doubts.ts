@@ -5,7 +5,7 @@ import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { perSecond } from '../../load/statistics/rates.ts';
 import { growsThroughout } from '../../observe/ledger/job-waits.ts';
-import { classifyInvalid, describeUnproven } from '../../result/evidence.ts';
+import { describeUnproven } from '../../result/evidence.ts';
 import { whyWorkUnknown } from './background-work.ts';
 import { within } from './call-lists.ts';
 import { judgeCallerExit } from './caller-exits.ts';
@@ -48,7 +48,7 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
 
 /** Returns why the run's figures are wrong, or undefined. Unproven faults keep a row from passing, but hide no weakness. */
 export function whyMismeasured({ result, giveUpMs }: RowEvidence): string | undefined {
-  const kinds = classifyInvalid(result);
+  const kinds = result.invalidKinds;
   // Detectors judge times, so a late generator counts here even if it gave the run only a warning. Callers that give up
   // have a short timeout, which makes that warning too strict, so the premise of their rows judges the generator.
   return (

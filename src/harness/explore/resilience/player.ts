@@ -10,7 +10,8 @@ import { isForeign } from '../../observe/traces/span-names.ts';
 import { readTraces } from '../../observe/traces/trace-file.ts';
 import type { RowLink } from '../../result/documents/resilience.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
-import { type Details, DETAILS_FILE, detailsSchema } from '../../result/documents/details.ts';
+import { storedDetailsSchema } from '../../result/storage/migrations/resilience.ts';
+import { type Details, DETAILS_FILE } from '../../result/documents/details.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import type { ChildOutcome } from '../../run/child-run.ts';
 import { listPrintedNotes, runScenarioFile } from '../../run/run-file.ts';
@@ -97,7 +98,7 @@ async function readOutcome(run: ChildOutcome<Run>, folder: string): Promise<Play
   if (result?.status !== 'complete')
     return { problem: result?.statusReason ?? (run.result.exit.reasons.join('; ') || 'the run ended early'), hasReport: true };
   try {
-    const details = await readChecked(join(folder, result.name, DETAILS_FILE), detailsSchema, 'record of requests');
+    const details = await readChecked(join(folder, result.name, DETAILS_FILE), storedDetailsSchema, 'record of requests');
     return details.isCut
       ? { problem: 'the load sent too many requests to record: lower --rate', hasReport: true }
       : { result, details };

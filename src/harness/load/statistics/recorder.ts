@@ -59,7 +59,6 @@ export interface Listener {
 }
 
 type FrequentEvent = 'scheduled' | 'started' | 'ended' | 'stepEnded' | 'requestEnded';
-type Errors = ScenarioResult['errors'];
 type Totals = ScenarioResult['totals'];
 
 type Cell = { -readonly [K in keyof Measured]: Measured[K] } & { readonly offer: Offer | undefined };
@@ -395,17 +394,6 @@ export class Recorder {
     return this.#failures.all.toSorted(byFrequency);
   }
 
-  /** Count for each error code, the most frequent first. */
-  errors(): Errors {
-    return sumByCode(this.#failures.all);
-  }
-
-  /** Like `errors`, for each phase in order. */
-  errorsByPhase(): NonNullable<ScenarioResult['errorsByPhase']> {
-    const byPhase = Map.groupBy(this.#failures.all, ({ phase }) => phase);
-    return PHASES.flatMap((phase) => sumByCode(byPhase.get(phase) ?? []).map((error) => ({ phase, ...error })));
-  }
-
   snapshot(): RecorderSnapshot {
     const { ok, fail, info } = this.#outcomes;
     return {
@@ -427,15 +415,4 @@ function statisticOf({ load, operation, outcome, phase, count, responseTime, ser
 
 function byFrequency(a: { count: number; code: string }, b: { count: number; code: string }): number {
   return b.count - a.count || (a.code < b.code ? -1 : 1);
-}
-
-function sumByCode(failures: readonly Failure[]): Errors {
-  const sums = new Map<string, Errors[number]>();
-  for (const { code, outcome, count } of failures) {
-    const key = `${outcome} ${code}`;
-    const sum = sums.get(key);
-    if (sum === undefined) sums.set(key, { code, outcome, count });
-    else sum.count += count;
-  }
-  return [...sums.values()].sort(byFrequency);
 }

@@ -44,7 +44,7 @@ function appliesTo(sample: Sample, { duringFaults, sources = ['spans'] }: Detect
 function foundOf(detector: Detector, detection: Detection, sample: Sample, result: ScenarioResult): Found[] {
   const { service, subject, sentence, evidence, including, steps, isMinor = false } = detection;
   const { load, phase, group, links } = sample;
-  const link = detection.link ?? (links === undefined ? traceOf(detection, sample) : { to: 'log', member: service, calls: true });
+  const link = detection.link ?? (links === undefined ? traceOf(detection, sample) : { to: 'calls', member: service });
   if (link === undefined) return [];
   const costMs = (detection.totalMs ?? totalMs(steps)) / sizeOf(sample);
   const share = detection.totalMs !== undefined || steps.length > 0 ? Math.min(1, costMs / (sample.meanMs || 1)) : undefined;

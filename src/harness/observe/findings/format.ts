@@ -5,7 +5,6 @@ import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts'
 import { safeLine } from '../../../runtime/plain-text.ts';
 import { describeCode, listHottest } from '../../result/code-places.ts';
 import { listProfiles, type MemberProfile } from '../../result/parts/members.ts';
-import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findUrlRoute } from '../../result/shown-names.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -117,5 +116,5 @@ export function routeWords(
   const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
   const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && !hasSurvey(result) ? ['Add --count-calls to see which routes cause it.'] : [];
+  return mentioned === undefined && result.survey === undefined ? ['Add --count-calls to see which routes cause it.'] : [];
 }

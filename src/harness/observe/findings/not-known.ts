@@ -1,6 +1,5 @@
 // Describes what the detectors left unexplained, and how the user can find it out.
 
-import { hasSurvey } from '../../result/parts/survey.ts';
 import { lengthOf, totalMs } from '../../../runtime/intervals.ts';
 import type { Finding, OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
@@ -151,7 +150,7 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
 /** Says what the links have ruled out, or what they could still show. */
 function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
-  if (!hasSurvey(result)) return 'Add --count-calls to see the calls of each request. ';
+  if (result.survey === undefined) return 'Add --count-calls to see the calls of each request. ';
   const remedy = result.survey?.ownSystem === undefined ? '' : 'Use --passes combined to see the calls of the whole load. ';
   return `The queries and calls of one request alone are too short to explain it. ${remedy}`;
 }

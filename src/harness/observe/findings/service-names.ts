@@ -31,11 +31,10 @@ export function namesInSpans(
 
 /** Renames the services in the members' resource figures and profiles. */
 export function withNames(rename: (service: string) => string, result: ScenarioResult): ScenarioResult {
-  const { memberResources = [], profiles = [], otherProfiles = [] } = result;
+  const { memberResources = [], profiles = [] } = result;
   return {
     ...result,
     memberResources: memberResources.map((each) => ({ ...each, service: rename(each.service) })),
     profiles: profiles.map((each) => ({ ...each, service: rename(each.service) })),
-    otherProfiles: otherProfiles.map((each) => ({ ...each, service: rename(each.service) })),
   };
 }

@@ -44,7 +44,7 @@ export function findLedgerProblems(run: LedgerRun, isSurvey = false): Finding[] 
     ]
       .filter((text) => text !== undefined)
       .map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
-    link: { to: 'log', member: entry.effect.from, calls: true },
+    link: { to: 'calls', member: entry.effect.from },
     service: entry.effect.from,
     ...(entry.effect.isShared !== true && { routes: entry.effect.causes.map(({ load, name }) => ({ load, name })) }),
     ...(isSurvey && { pass: 'survey' }),

@@ -68,8 +68,6 @@ function runSuite(run: Run): Suite {
 function scenarioSuite(scenario: ScenarioResult): Suite {
   const { name, status, statusReason, invalid, startedAt, durationMs, seed } = scenario;
   const reasons = reasonsFor(scenario);
-  // In older results, only the thresholds of a k6 script may count. What else went wrong is a warning, and must not turn a CI job red.
-  const onlyWarns = scenario.script?.onlyThresholds === true;
   const judged = [
     ...(scenario.loads ?? []).map((load, at): Case => {
       const reason = reasons.find((each) => each.kind === 'load-without-success' && each.load === at);
@@ -102,7 +100,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
     { name: 'runs to its end', outcome: ending, lines: [statusReason ?? status], durationMs },
     doubted({
       name: 'the measurement is valid',
-      outcome: invalid.length === 0 ? 'passed' : onlyWarns ? 'skipped' : 'error',
+      outcome: invalid.length === 0 ? 'passed' : 'error',
       lines: invalid,
     }),
     ...judged.map(doubted),
@@ -179,19 +177,11 @@ function nameLoad(load = ''): string {
 }
 
 function thresholdCase(result: ThresholdResult): Case {
-  const { metric, threshold, passed, undecided, observed, onlyWarns } = result;
+  const { metric, threshold, passed, undecided, observed } = result;
   const value = observed === undefined ? 'nothing was measured' : `observed ${observedText(result)}`;
   return {
     name: `threshold ${metric} ${threshold}`,
-    outcome: passed
-      ? result.unsampled === true
-        ? 'skipped'
-        : 'passed'
-      : onlyWarns === true
-        ? 'skipped'
-        : undecided === true
-          ? 'error'
-          : 'failure',
+    outcome: passed ? (result.unsampled === true ? 'skipped' : 'passed') : undecided === true ? 'error' : 'failure',
     lines: [undecided === true ? `undecided: ${value}` : value, thresholdNote(result)],
   };
 }

@@ -18,7 +18,7 @@ import type { Run } from '../../result/schema.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { overlays, type Side } from './charts/comparison-charts.ts';
 import { renderDocument } from './html/document.ts';
-import { KEY_FIGURES, leadingFigures, wholeOf } from './parts/key-figures.ts';
+import { KEY_FIGURES, leadingFigures } from './parts/key-figures.ts';
 import { type Markup, markup } from './html/markup.ts';
 import { changeSummary } from './parts/change-parts.ts';
 import { blockTable } from './html/page-renderer.ts';
@@ -85,17 +85,15 @@ ${shown.length > 0 && folded.length > 0 ? markup`<details><summary>${plural(fold
 function scenarioSection(sides: readonly Side[], charts: ChartPlaces, isIncomparable: boolean): Markup {
   const [base, head] = sides as [Side, Side, ...Side[]];
   const { name, description } = base.scenario;
-  // Results of older versions have charts and key figures only for whole iterations.
-  const haveRequests = sides.every(({ scenario }) => scenario.requests !== undefined);
   const haveTimelines = sides.every(({ scenario }) => scenario.requestTimeline !== undefined);
   const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
-${sides.length === 2 && tiles(base, head, haveRequests ? leadingFigures : wholeOf, isIncomparable)}
+${sides.length === 2 && tiles(base, head, isIncomparable)}
 ${overlays(drawn, charts)}</section>`;
 }
 
-function tiles(base: Side, head: Side, select: typeof wholeOf, isIncomparable: boolean): Markup {
-  const [before, after] = [select(base.scenario), select(head.scenario)];
+function tiles(base: Side, head: Side, isIncomparable: boolean): Markup {
+  const [before, after] = [leadingFigures(base.scenario), leadingFigures(head.scenario)];
   return markup`<dl class="tiles">${KEY_FIGURES.map(({ name, value, text }) => {
     const [from = 0, to = 0] = [value(before), value(after)];
     // Failures are compared in any case.

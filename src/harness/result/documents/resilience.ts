@@ -5,7 +5,7 @@ import { ms, timestamp } from '../fields.ts';
 import { type Question, questions } from '../parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
-export const RESILIENCE_VERSION = 1;
+export const RESILIENCE_VERSION = 2;
 export const RESILIENCE_FILE = 'resilience.json';
 /** The folder below `results` that has these results. */
 export const RESILIENCE_FOLDER = 'resilience';

@@ -117,7 +117,7 @@ export const costs = z
     accounts: z.array(costAccount),
     notSeen: z.array(z.strictObject({ what: z.string(), reason: z.string() })),
   })
-  .describe('Absent for a system that the run did not start, and in results of older versions');
+  .describe('Absent for a system that the run did not start');
 export type Costs = z.infer<typeof costs>;
 export type UnseenCost = Costs['notSeen'][number];
 

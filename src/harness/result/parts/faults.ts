@@ -17,7 +17,7 @@ export const faultWindow = z.strictObject({
       .string()
       .optional()
       .describe('The observation that limits what the fault shows: its target may have had no load, or it began slowly'),
-    doubtKind: z.enum(['unseen-load', 'slow-start']).optional().describe('Which of the two; absent in results of older versions'),
+    doubtKind: z.enum(['unseen-load', 'slow-start']).optional().describe('Which of the two'),
     beforeAnySuccess: z.literal(true).optional().describe('The fault began before any operation had succeeded'),
     cutShort: z.literal(true).optional().describe('The run was stopped while the fault lasted'),
   }),
@@ -44,7 +44,7 @@ export const faultWindow = z.strictObject({
     .describe(
       'Milliseconds of the window in which operations were due and none succeeded: the sum of stretches beyond unavailableGapMs. Of the stretches between the successes of a slow period, only the longest counts',
     ),
-  longestOutageMs: ms.optional().describe('The longest of those stretches; absent in results of older versions'),
+  longestOutageMs: ms.optional().describe('The longest of those stretches; absent if not measured'),
   unavailableGapMs: ms.optional().describe('Gaps up to this long are not counted. Longer gaps are counted in full'),
   recoveredMs: ms
     .optional()

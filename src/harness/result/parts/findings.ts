@@ -6,12 +6,8 @@ const link = z.discriminatedUnion('to', [
   z.strictObject({ to: z.literal('trace'), traceId: z.string().regex(/^[0-9a-f]{32}$/) }),
   z.strictObject({ to: z.literal('chart'), chart: z.enum(['cpu', 'memory', 'heap', 'gc']), member: z.string() }),
   z.strictObject({ to: z.literal('profile'), member: z.string() }),
-  z.strictObject({
-    to: z.literal('log'),
-    member: z.string(),
-    calls: z.literal(true).optional().describe("The evidence is among the member's calls"),
-    growth: z.literal(true).optional().describe('The evidence is in `dataGrowth`, and `member` names the route'),
-  }),
+  z.strictObject({ to: z.enum(['log', 'calls']), member: z.string() }),
+  z.strictObject({ to: z.literal('growth'), member: z.string().describe('The name of a route in `dataGrowth`') }),
 ]);
 /** The place that shows a finding's evidence. */
 export type FindingLink = z.infer<typeof link>;
@@ -21,12 +17,12 @@ export type RouteId = z.infer<typeof routeId>;
 
 export const finding = z.strictObject({
   kind: z.string().describe('The cause, such as n-plus-one. docs/reference/findings.md lists them'),
-  headline: z.string().optional().describe('The cause, its place and its cost in one line. Absent in results of older versions'),
+  headline: z.string().describe('The cause, its place and its cost in one line'),
   sentence: z.string().describe('The conclusion. Names of services, statements and functions are in backticks'),
   evidence: z.array(z.string()).describe('The observations that it rests on, a sentence each'),
   conclusion: z.string().optional().describe('The sentence without the route and the share, which the headline has'),
   place: z.string().optional().describe('A sentence that names the source line. Absent if none is known'),
-  remedy: z.string().optional().describe('The usual fix. Absent in results of older versions, and for background work'),
+  remedy: z.string().optional().describe('The usual fix. Absent if the evidence says what to do'),
   link,
   service: z.string().optional().describe('The service or member that has the problem'),
   load: z.string().optional().describe('Absent when it is not about one load'),
@@ -72,10 +68,4 @@ export function piecesOf(sentence: string): { readonly text: string; readonly is
     .split('`')
     .map((text, at) => ({ text, isName: at % 2 === 1 }))
     .filter(({ text }) => text !== '');
-}
-
-/** Returns the kind of evidence. `to` has no value for calls, because released programs rely on its list of values. */
-export function linkKind(link: FindingLink): FindingLink['to'] | 'calls' | 'growth' {
-  if ('growth' in link) return 'growth';
-  return 'calls' in link ? 'calls' : link.to;
 }

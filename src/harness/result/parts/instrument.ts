@@ -10,7 +10,7 @@ const utilization = z
   .min(0)
   .max(1)
   .optional()
-  .describe('Share of the time in which the event loop was busy; absent in results of older versions');
+  .describe('Share of the time in which the event loop was busy; absent if not measured');
 
 const generatorMoment = z.strictObject({
   atMs: ms.describe('Start of the interval, milliseconds from the start of the scenario; it lasts to the next one'),
@@ -60,10 +60,7 @@ export const instrument = z.strictObject({
       'CPU seconds the generator used per second after the warm-up: 1 is one full core; the busiest of several generators',
     ),
   dropped: count.describe('Operations that the schedule wanted and no virtual user was free for'),
-  generators: z
-    .array(generatorInstrument)
-    .optional()
-    .describe('Each thread that issued load; absent in results of older versions'),
+  generators: z.array(generatorInstrument).optional().describe('Each thread that issued load; absent if not measured'),
   agents: z.array(agentResult).optional().describe('The machines that issued the load; absent when it was this one'),
 });
 export type Instrument = z.infer<typeof instrument>;

@@ -10,9 +10,7 @@ export const checkResult = z.strictObject({
   workload: z
     .string()
     .optional()
-    .describe(
-      'Kind of the workload whose operations were checked; absent for what the nodes said of themselves, and in older results',
-    ),
+    .describe('Kind of the workload whose operations were checked; absent for what the nodes said of themselves'),
   hook: z
     .enum(['verify', 'teardown'])
     .optional()
@@ -48,8 +46,8 @@ export const thresholdResult = z.strictObject({
   metric: z.string().describe('Such as response_time{phase:recovery}'),
   threshold: z.string().describe('Such as p(99)<500'),
   observed: z.number().optional().describe('Absent when nothing was measured; the threshold has then not passed'),
+  onlyWarns: z.literal(true).optional().describe('Never set'),
   isDefault: z.literal(true).optional().describe('A default threshold, which the scenario may replace'),
-  onlyWarns: z.literal(true).optional().describe('Only in older results: a default threshold that did not count for a k6 script'),
   script: metricKind
     .optional()
     .describe("Present if `metric` is one of a k6 script, with k6's meaning. It may pass without `observed`"),

@@ -2,6 +2,7 @@
 
 import { LatencyHistogram } from '../statistics/histogram.ts';
 import type { Latency } from '../schema.ts';
+import type { RequestTimes } from './requests.ts';
 
 /** The percentiles that tables show, and that traces are kept for. */
 export const SHOWN_PERCENTILES = [
@@ -21,6 +22,12 @@ export function latencyOf(histogram: LatencyHistogram): Latency {
     histogram: histogram.encode(),
     ...percentilesMs(histogram, 'p50', 'p90', 'p95', 'p99', 'p999'),
   };
+}
+
+/** Returns the times of a row of figures, in milliseconds. The histogram must not be empty. */
+export function summariseTimes(times: LatencyHistogram): RequestTimes {
+  const at = (percentile: number): number => times.nearestRank(percentile) / 1_000;
+  return { mean: times.mean / 1_000, p50: at(50), p95: at(95), p99: at(99), max: times.max / 1_000 };
 }
 
 /** Returns percentiles in milliseconds, by the nearest rank. An empty histogram has none. */

@@ -63,7 +63,7 @@ export const saturation = z.strictObject({
       p50: percentile.describe('Response time, milliseconds'),
       p99: percentile,
       max: ms.optional(),
-      timed: count.optional().describe('Successes that the times rest on; absent in results of older versions'),
+      timed: count.optional().describe('Successes that the times rest on; absent if not measured'),
       errors: count,
       dropped: count,
       held: z.boolean(),

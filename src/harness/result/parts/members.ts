@@ -149,25 +149,11 @@ export const memberFields = {
     .array(logPattern)
     .optional()
     .describe('Errors and warnings that members logged during the load. Those with `around` come first; absent without any'),
-  profiles: z
-    .array(memberProfile.extend({ runtime: z.enum(['node', 'go']) }))
-    .optional()
-    .describe('CPU profiles of Node and Go during the load; only with --cpu-profile'),
-  otherProfiles: z.array(memberProfile).optional().describe('The same for all other runtimes'),
+  profiles: z.array(memberProfile).optional().describe('CPU profiles during the load; only with --cpu-profile'),
 };
 
-type ProfileFields = Pick<z.infer<z.ZodObject<typeof memberFields>>, 'profiles' | 'otherProfiles'>;
-
-/** `profiles` has no further runtimes, because released programs rely on its list of values. */
-export function splitProfiles(all: readonly MemberProfile[]): ProfileFields {
-  const isReleased = (each: MemberProfile): each is MemberProfile & { runtime: 'node' | 'go' } =>
-    each.runtime === 'node' || each.runtime === 'go';
-  const [profiles, otherProfiles] = [all.filter(isReleased), all.filter((each) => !isReleased(each))];
-  return { ...(profiles.length > 0 && { profiles }), ...(otherProfiles.length > 0 && { otherProfiles }) };
-}
-
-export function listProfiles({ profiles = [], otherProfiles = [] }: ProfileFields): MemberProfile[] {
-  return [...profiles, ...otherProfiles];
+export function listProfiles({ profiles = [] }: { readonly profiles?: MemberProfile[] | undefined }): MemberProfile[] {
+  return profiles;
 }
 
 /** Whether a metric of `memberMetrics` comes from the language's runtime, not from the service's own code. */

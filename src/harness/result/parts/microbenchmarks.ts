@@ -29,9 +29,7 @@ export const microbenchmark = z.strictObject({
       mad: z.number().min(0).describe('Median absolute deviation'),
       interval95: z
         .tuple([z.number().min(0), z.number().min(0)])
-        .describe(
-          "The spread: the range that covers the 95 % interval of each repeat's median. Older versions made only one repeat",
-        ),
+        .describe("The spread: the range that covers the 95 % interval of each repeat's median"),
     })
     .optional()
     .describe(
@@ -46,14 +44,12 @@ export const microbenchmark = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      'For each repeat, the mean nanoseconds per operation while the machine ran at full speed, with garbage collection and rare slow calls. Reports print the lowest. Absent in results of older versions',
+      'For each repeat, the mean nanoseconds per operation while the machine ran at full speed, with garbage collection and rare slow calls. Reports print the lowest. Absent if not measured',
     ),
   unsettled: z
     .enum(['warming up', 'wide spread', 'measured once'])
     .optional()
-    .describe(
-      'Why another run may give a very different median. Absent if the median has settled, and in results of older versions',
-    ),
+    .describe('Why another run may give a very different median. Absent if the median has settled'),
   samples: count,
   operationsPerSample: count,
   operationsPerSecond: z.number().min(0).optional().describe('1 / median'),
@@ -91,7 +87,7 @@ export function isCountOnly({ status, nanoseconds, counts }: Microbenchmark): bo
   return status === 'ok' && nanoseconds === undefined && counts !== undefined;
 }
 
-/** Returns the lowest quiet time of the repeats, in nanoseconds. Undefined without a time, and in results of older versions. */
+/** Returns the lowest quiet time of the repeats, in nanoseconds. Undefined if none was measured. */
 export function findQuietTime({ quietTimes }: Microbenchmark): number | undefined {
   return quietTimes && Math.min(...quietTimes);
 }

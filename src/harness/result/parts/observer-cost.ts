@@ -28,8 +28,8 @@ export const observerCost = z.strictObject({
     z.strictObject({
       observer: z.enum(OBSERVERS),
       okPerSecond: z.array(z.number()).describe('Successes per second in each round'),
-      p50Ms: z.array(ms).optional().describe('Median service time of each round. Only in older results'),
-      p99Ms: z.array(ms).optional().describe('Only in older results'),
+      p50Ms: z.array(ms).optional().describe('Median service time of each round; absent if not measured'),
+      p99Ms: z.array(ms).optional().describe('The same for p99'),
       toOff: z
         .strictObject({ okPerSecond: ratioEstimate, p50Ms: ratioEstimate.optional(), p99Ms: ratioEstimate.optional() })
         .optional()

@@ -45,16 +45,16 @@ export const second = z.strictObject({
   p50: ms
     .optional()
     .describe(
-      'Response time, milliseconds, of operations that succeeded, over as many seconds as have enough of them: see windows. At most max. Absent when none succeeded in this second, or too few in the whole phase. Older versions counted failures too.',
+      'Response time, milliseconds, of operations that succeeded, over as many seconds as have enough of them: see windows. At most max. Absent when none succeeded in this second, or too few in the whole phase.',
     ),
   p95: ms.optional(),
   p99: ms.optional(),
   windows: z
     .strictObject({ p50: windowSeconds, p95: windowSeconds, p99: windowSeconds })
     .optional()
-    .describe('How many seconds each percentile was taken over, this one among them; absent in results of older versions: one'),
+    .describe('How many seconds each percentile was taken over, this one among them. Absent: one'),
   max: ms.optional().describe('Longest response time of this second alone'),
-  serviceP99: ms.optional().describe('Only in results of older versions'),
+  serviceP99: ms.optional().describe('Service time, milliseconds; absent if not measured'),
   distribution: z
     .array(z.int())
     .refine(isDistribution, 'must be the index of a histogram bucket, followed by the counts from that bucket on')
@@ -75,10 +75,8 @@ export const headline = z.strictObject({
   failed: count,
   dropped: count,
   okPerSecond: z.number().min(0).describe('Successes that ended in the phase, per second in which the load ran'),
-  timed: count.optional().describe('Successes that the times rest on; absent in results of older versions'),
-  p50: percentile.describe(
-    'Response time of successes, milliseconds, by the nearest rank. Older versions left it out when fewer than 10 samples lay above it',
-  ),
+  timed: count.describe('Successes that the times rest on'),
+  p50: percentile.describe('Response time of successes, milliseconds, by the nearest rank'),
   p95: percentile,
   p99: percentile,
   max: ms.optional().describe('Absent when nothing succeeded'),
@@ -101,18 +99,15 @@ export const loadResult = z.strictObject({
   ok: count,
   failed: count,
   dropped: count.describe('Arrivals that were never sent, because no virtual user was free'),
-  droppedIn: z
-    .array(phase)
-    .optional()
-    .describe('Phases in which there were such arrivals. Absent without any, and in older results'),
+  droppedIn: z.array(phase).optional().describe('Phases in which there were such arrivals. Absent without any'),
   runningMs: ms.describe('How long the load began operations'),
   okPerSecond: z.number().min(0).describe('Successes that ended while it ran, per second'),
   ranUntilMs: ms
     .optional()
     .describe(
-      'End of the time that its rates cover. It is later than `endMs` if operations then kept succeeding at least as often as before. Absent in results of older versions',
+      'End of the time that its rates cover. It is later than `endMs` if operations then kept succeeding at least as often as before. Absent if not measured',
     ),
-  endMs: ms.optional().describe('When it stopped beginning operations; absent in results of older versions'),
+  endMs: ms.optional().describe('When it stopped beginning operations; absent if not measured'),
   cutOffInPause: count
     .optional()
     .describe(
@@ -141,7 +136,7 @@ const statusCount = z.strictObject({
   status: count.optional().describe('HTTP status, after redirects. Absent for requests without an HTTP response'),
   ok: count,
   failed: count,
-  okBytes: count.optional().describe('Bytes received for the successes. Absent without any, and in older results'),
+  okBytes: count.optional().describe('Bytes received for the successes. Absent without any'),
 });
 
 const partTimes = z
@@ -160,7 +155,7 @@ export const networkResult = z.strictObject({
   bytesBySecond: z
     .strictObject({ sent: z.array(count), received: z.array(count) })
     .optional()
-    .describe('The same by the second in which each request ended; absent in results of older versions'),
+    .describe('The same by the second in which each request ended; absent if not measured'),
   statuses: z
     .array(statusCount)
     .optional()

@@ -4,10 +4,7 @@ import { z } from 'zod';
 import { count } from '../fields.ts';
 import { chosenStatistics } from './script.ts';
 
-const percentile = z
-  .number()
-  .optional()
-  .describe('Nearest rank. Older versions left it out when fewer than 10 values lay above it');
+const percentile = z.number().optional().describe('Nearest rank');
 
 const trendFigures = z.strictObject({
   count,

@@ -35,7 +35,7 @@ export type PartKind = (typeof PART_KINDS)[number];
 
 const traceId = z.string().regex(/^[0-9a-f]{32}$/);
 
-/** Details of a part. All are absent in older results, for `other`, and for the steps of Windtunnel's own nodes. */
+/** Details of a part. All are absent for `other`, and for the steps of Windtunnel's own nodes. */
 export const partDetails = {
   kind: z.enum(PART_KINDS).optional().describe('What kind of thing the part is'),
   service: z.string().optional().describe('The service in which, or in front of which, the time passed'),

@@ -7,7 +7,7 @@ const asked = {
   topic: z.string().describe("The kind of thing that is asked about, as a singular noun, such as 'route' or 'threshold'"),
   name: z.string().describe("The thing that is asked about, such as 'GET /orders'. It may have several questions"),
   figure: z.string().optional().describe("Tells the questions about one thing apart, such as 'p50'"),
-  route: gatedRoute.optional().describe('In a gate, the route from which `name` is printed. Absent in older results'),
+  route: gatedRoute.optional().describe('In a gate, the route from which `name` is printed'),
 };
 
 const reason = z.string().describe('A sentence for people. It is empty if the reason of another question covers this one');
@@ -57,4 +57,4 @@ export function questionKey({ topic, name, figure }: PlannedQuestion): string {
 export const questions = z
   .array(question)
   .optional()
-  .describe('The questions of the command with their answers, from which the exit code follows. Absent in older results');
+  .describe('The questions of the command with their answers, from which the exit code follows. Absent if none were recorded');

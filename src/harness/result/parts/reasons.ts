@@ -104,12 +104,6 @@ export const reason = z.discriminatedUnion('kind', [
   z
     .strictObject({ kind: z.literal('empty-threshold'), exitCode, threshold: indexInto('thresholds') })
     .describe('A warning: a threshold of a k6 script has passed without any sample'),
-  z
-    .strictObject({ kind: z.literal('only-thresholds'), exitCode })
-    .describe('Only in older results: other warnings would have failed the run, but the thresholds of a k6 script decided'),
-  z
-    .strictObject({ kind: z.literal('no-response'), exitCode })
-    .describe('Only in older results: no request of a k6 script got a response'),
   z.strictObject({ kind: z.literal('late-generator'), exitCode }).describe('A warning. `lateness` has the details'),
   z
     .strictObject({ kind: z.enum(['failed', 'aborted', 'slower']), exitCode })

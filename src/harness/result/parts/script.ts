@@ -22,8 +22,10 @@ const scriptMetric = z.strictObject({
 export type ScriptMetric = z.infer<typeof scriptMetric>;
 
 export const scriptResult = z.strictObject({
-  isAlone: z.boolean().optional().describe('Whether the script ran without a scenario or a system. Absent in older results'),
-  onlyThresholds: z.boolean().describe("True only in older results, if the script's thresholds alone decided the exit code"),
+  isAlone: z
+    .boolean()
+    .optional()
+    .describe('Whether the script ran without a scenario or a system. Absent if that was not recorded'),
   stops: z
     .array(z.strictObject({ kind: z.enum(['abort', 'fail', 'unsupported']), message: z.string() }))
     .describe('Calls of `exec.test.abort` and `exec.test.fail`, and what the script used and Windtunnel lacks'),

@@ -39,13 +39,13 @@ const routeFigures = z.strictObject({
     .optional()
     .describe('Median CPU time of each service that the request reached, during the request. Absent if it could not be read'),
   responseBytes: perRequest.optional(),
-  statements: perRequest.describe('Statements and commands to databases, without those that control a transaction'),
-  rows: perRequest.describe('Rows or elements that these statements returned'),
-  calls: perRequest.describe('Requests to other services'),
+  statements: perRequest.optional().describe('Statements and commands to databases, without those that control a transaction'),
+  rows: perRequest.optional().describe('Rows or elements that these statements returned'),
+  calls: perRequest.optional().describe('Requests to other services'),
   notSeen: z
     .array(z.enum(['statements', 'rows', 'calls']))
     .optional()
-    .describe('The counts that could not be read, as those behind TLS. Their fields hold 0, which is no measurement'),
+    .describe('The counts that could not be read, as those behind TLS. Their fields are absent'),
   repeats: count.describe(
     'Highest number of times that one statement or call is made in the median request, or in the worst of a test suite',
   ),
@@ -96,14 +96,6 @@ export const surveyResult = z.strictObject({
     .describe('Present if the survey had a system of its own. `calls` is then from that system, and all times are from another'),
 });
 export type SurveyResult = z.infer<typeof surveyResult>;
-
-/** Whether each request was also sent alone. Results of older versions have only the option that asked for it. */
-export function hasSurvey(result: {
-  readonly survey?: SurveyResult | undefined;
-  readonly configuration: Readonly<Record<string, unknown>>;
-}): boolean {
-  return result.survey !== undefined || result.configuration['countCalls'] === true;
-}
 
 export function hasBlockedRoute(survey: SurveyResult | undefined): boolean {
   return survey?.routes.some(({ outside }) => outside !== undefined) === true;

@@ -1,18 +1,11 @@
-// The one place that takes printed names apart. Results up to version 0.20 have only ids, and so have the figures of services.
+// The one place that takes printed names apart. The figures of services have only ids.
 // Code that has the parts of a name as fields must use those.
 
 import type { GateSubject } from '../documents/gate.ts';
-import type { GatedRoute, Route } from '../parts/routes.ts';
-import { makeRoute } from './identify-route.ts';
+import type { GatedRoute } from '../parts/routes.ts';
 
 const FIGURE_OF_ROUTE =
   /^(.+?) (p\d+|growth of .+|CPU time of \S+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
-
-/** The inverse of `printRoute`. */
-export function parseRoute(name: string): Route {
-  const [method = '', path = '', operation] = name.split(' ');
-  return makeRoute(method, path, operation);
-}
 
 /** The inverse of `printRouteId`. In the id of a figure, `load` may be a service, and `name` ends with the figure. */
 export function splitId(id: string): GatedRoute | undefined {

@@ -8,7 +8,6 @@ export type ResultErrorCode =
   | 'truncated'
   | 'not-json'
   | 'not-a-result'
-  | 'older-schema'
   | 'newer-schema'
   | 'invalid'
   | 'not-written';

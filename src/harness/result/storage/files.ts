@@ -6,7 +6,7 @@ import { readSavedText } from '../../../runtime/saved-text.ts';
 import { parseJson, problems } from './checked-json.ts';
 import { ResultError } from './error.ts';
 import { layOut } from './layout.ts';
-import { withoutFormerNames } from './migrations/former-names.ts';
+import { migrateRun } from './migrations/run.ts';
 import { type Environment, type Run, runSchema, SCHEMA_VERSION } from '../schema.ts';
 import { writeWhole } from './whole-file.ts';
 
@@ -64,10 +64,10 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
 }
 
 /**
- * Reads and validates a run.json.
+ * Reads a run.json of any release, migrates it to today's type, and validates it.
  * @param path the file or its folder
  * @param parser the schema, which a reader of many runs compiles first
- * @throws ResultError missing, empty, truncated, not-json, not-a-result, older-schema, newer-schema or invalid
+ * @throws ResultError missing, empty, truncated, not-json, not-a-result, newer-schema or invalid
  */
 export async function readRun(path: string, parser: typeof runSchema = runSchema): Promise<Run> {
   const file = await runFile(path);
@@ -87,13 +87,7 @@ export async function readRun(path: string, parser: typeof runSchema = runSchema
       `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: update Windtunnel`,
     );
   }
-  if (typeof version === 'number' && version < SCHEMA_VERSION) {
-    throw new ResultError(
-      'older-schema',
-      `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: run it again, or read it with the version that wrote it`,
-    );
-  }
-  const checked = parser.safeParse(withoutFormerNames(value));
+  const checked = parser.safeParse(migrateRun(value as object));
   if (checked.success) return checked.data;
   throw new ResultError(
     'invalid',

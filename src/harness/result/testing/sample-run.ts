@@ -5,18 +5,20 @@ import { Distribution } from '../statistics/distribution.ts';
 import { LatencyHistogram } from '../statistics/histogram.ts';
 import { latencyOf, percentilesMs } from '../parts/latency.ts';
 import type { Headline, Microbenchmark, Outcome, Phase, Run, ScenarioResult, Second, Statistic } from '../schema.ts';
+import { runSchema, SCHEMA_VERSION } from '../schema.ts';
+import { deriveFigures } from '../storage/migrations/request-figures.ts';
 
 let built: Run | undefined;
 
 /** Returns a copy that a test may change. The histograms are built once, because that is slow. */
 export function sampleRun(): Run {
-  return structuredClone((built ??= buildRun()));
+  return structuredClone((built ??= runSchema.parse(buildRun())));
 }
 
 function buildRun(): Run {
   return {
     schema: 'windtunnel-run',
-    schemaVersion: 1,
+    schemaVersion: SCHEMA_VERSION,
     id: '20261122T160259Z-eb14d2c',
     status: 'complete',
     startedAt: '2026-11-22T16:02:59.000Z',
@@ -79,7 +81,7 @@ function benchmark(id: string, median: number, spread: number, samples: number, 
 
 function steady(): ScenarioResult {
   const random = new Random(1);
-  return withHeadline({
+  return withFigures({
     name: 'steady',
     description:
       'Three healthy nodes under a constant rate of reads, writes and compare-and-sets: the baseline of every other scenario.',
@@ -115,7 +117,8 @@ function steady(): ScenarioResult {
     timeline: timeline(random, 20, () => 'baseline', 500),
     faults: [],
     roles: [{ atMs: 0, node: 'n2', role: 'leader', term: 1 }],
-    errors: [],
+    loads: [],
+    failures: [],
     instrument: { lag: { p50: 0.31, p99: 1.82, max: 4.4 }, eventLoopDelay: { p99: 11.2, max: 19.8 }, cpu: 0.31, dropped: 0 },
     thresholds: [
       { metric: 'response_time{phase:baseline}', threshold: 'p(99)<100', observed: 21.4, passed: true, aborted: false },
@@ -141,7 +144,7 @@ function leaderCrash(): ScenarioResult {
   const random = new Random(2);
   const phaseAt = (second: number): Phase =>
     second < 2 ? 'warmup' : second < 10 ? 'baseline' : second < 15 ? 'fault' : second < 18 ? 'recovery' : 'after';
-  return withHeadline({
+  return withFigures({
     name: 'leader-crash',
     description:
       'The leader is killed under load and comes back five seconds later. One should see one short gap in the writes, a new leader, and nothing lost.',
@@ -201,10 +204,6 @@ function leaderCrash(): ScenarioResult {
       { atMs: 10_006, node: 'n2', role: 'down', term: 1 },
       { atMs: 10_416, node: 'n3', role: 'leader', term: 2 },
     ],
-    errors: [
-      { code: 'unavailable', outcome: 'fail', count: 32 },
-      { code: 'deadline-exceeded', outcome: 'info', count: 23 },
-    ],
     loads: [{ load: 'registers', ended: 11_460, ok: 11_405, failed: 55, dropped: 40, runningMs: 23_000, okPerSecond: 495.9 }],
     failures: [
       {
@@ -243,7 +242,7 @@ function leaderCrash(): ScenarioResult {
 }
 
 /** Computed as if every operation had been answered in the phase in which it was due. */
-function withHeadline(scenario: ScenarioResult): ScenarioResult {
+function withFigures(scenario: Omit<ScenarioResult, 'headline' | 'requests' | 'routes' | 'invalidKinds'>): ScenarioResult {
   const headline = scenario.phases
     .filter(({ phase }) => phase !== 'warmup')
     .map(({ phase, startMs, endMs }): Headline => {
@@ -258,11 +257,19 @@ function withHeadline(scenario: ScenarioResult): ScenarioResult {
         failed: count(due) - count(ok),
         dropped: phase === 'fault' ? scenario.totals.dropped : 0,
         okPerSecond: (count(ok) * 1_000) / (endMs - startMs),
+        timed: times.count,
         ...percentilesMs(times, 'p50', 'p95', 'p99'),
         max: times.max / 1_000,
       };
     });
-  return { ...scenario, headline };
+  return withRows({ ...scenario, headline, requests: [], routes: [], invalidKinds: [] });
+}
+
+/** Returns the scenario with the rows of figures that follow from its histograms. */
+export function withRows({ requests: _requests, flows: _flows, ...rest }: ScenarioResult): ScenarioResult {
+  const scenario = rest as ScenarioResult;
+  deriveFigures(scenario);
+  return scenario;
 }
 
 function statistic(

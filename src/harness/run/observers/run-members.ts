@@ -12,7 +12,7 @@ import { pprofOrigins } from '../../observe/profiles/pprof-origins.ts';
 import type { Profiler } from '../../observe/profiles/profiler.ts';
 import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../../observe/resources/member-resources.ts';
 import { ResourceWatch } from '../../observe/resources/resource-watch.ts';
-import { splitProfiles, type MemberProfile, type MemberResources } from '../../result/parts/members.ts';
+import { type MemberProfile, type MemberResources } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { askedFor } from '../../scenario/asked-for.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -153,7 +153,7 @@ export class RunMembers implements Observer {
     return {
       ...(machineUse && { machineUse }),
       ...(logPatterns.length > 0 && { logPatterns }),
-      ...splitProfiles(profiles),
+      ...(profiles.length > 0 && { profiles }),
     };
   }
 

@@ -92,7 +92,7 @@ function chooseSize(sizes: readonly number[], readings: readonly SizeReading[], 
     MAX_SIZE / last,
     // The time may be quadratic.
     Math.sqrt(MAX_RISE.ms / findLargestRise(readings, ({ timeMs }) => timeMs.min)),
-    MAX_RISE.queries / findLargestRise(readings, ({ statements, calls }) => statements.median + calls.median),
+    MAX_RISE.queries / findLargestRise(readings, ({ statements, calls }) => (statements?.median ?? 0) + (calls?.median ?? 0)),
     MAX_RISE.bytes / findLargestRise(readings, ({ responseBytes }) => responseBytes?.median ?? 0),
   );
   if (plan.sizes !== undefined) return maxFactor >= 1 || sizes.length < MIN_SIZES ? plan.sizes[sizes.length] : undefined;

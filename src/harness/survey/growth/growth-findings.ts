@@ -52,7 +52,7 @@ function toFinding(cause: GrowthCause, route: RouteGrowth, sizes: readonly numbe
 
 function locate({ load, name }: RouteGrowth, service?: string): Pick<Finding, 'link' | 'service' | 'load' | 'routes' | 'pass'> {
   return {
-    link: { to: 'log', member: name, growth: true },
+    link: { to: 'growth', member: name },
     ...(service && { service }),
     load,
     routes: [{ load, name }],

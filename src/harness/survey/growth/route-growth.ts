@@ -12,7 +12,7 @@ import { dropSideEffects } from './side-effects.ts';
 
 const COUNTS: readonly (readonly [GrowingCount, (figures: RouteFigures) => number | undefined])[] = [
   ['queries', ({ links }) => sum(links, ({ calls }) => calls.median)],
-  ['rows', ({ rows }) => rows.median],
+  ['rows', ({ rows }) => rows?.median],
   ['response bytes', ({ responseBytes }) => responseBytes?.median],
 ];
 

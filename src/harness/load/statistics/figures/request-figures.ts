@@ -1,10 +1,9 @@
 // Computes the rows of figures for requests, iterations and steps. Each figure comes from the function that thresholds use.
 
 import { sum } from '../../../../runtime/sum.ts';
-import { restsOnFewSamples } from '../../../result/parts/latency.ts';
-import type { FlowFigures, RequestFigures, RequestTimes } from '../../../result/parts/requests.ts';
+import { restsOnFewSamples, summariseTimes } from '../../../result/parts/latency.ts';
+import type { FlowFigures, RequestFigures } from '../../../result/parts/requests.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { ThresholdTags } from '../../../scenario/thresholds.ts';
 import { chosenFigures } from '../distributions/aggregate.ts';
 import type { Measured } from '../ended.ts';
@@ -80,13 +79,8 @@ function rowOf(
     okPerSecond: operationsRate(cells, { ...name, outcome: 'ok' }, runningTime) ?? 0,
     timed: service.count,
     inWarmUp: ok - service.count,
-    ...(service.count > 0 && { ...inMs(service), responseTime: inMs(timesOf(cells, timed, 'responseTime')) }),
+    ...(service.count > 0 && { ...summariseTimes(service), responseTime: summariseTimes(timesOf(cells, timed, 'responseTime')) }),
     ...(columns && chosenFigures(timesOf(cells, timed, 'responseTime'), columns, 1_000)),
     ...(fewSamples.length > 0 && { fewSamples }),
   };
-}
-
-function inMs(times: LatencyHistogram): RequestTimes {
-  const at = (percentile: number): number => times.nearestRank(percentile) / 1_000;
-  return { mean: times.mean / 1_000, p50: at(50), p95: at(95), p99: at(99), max: times.max / 1_000 };
 }

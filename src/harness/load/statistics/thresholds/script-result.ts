@@ -39,7 +39,7 @@ export function scriptResultOf(
   durationMs: number,
 ): ScriptResult {
   const { isAlone, summaryStats } = script;
-  const result = { isAlone, onlyThresholds: false, stops: stopsOf(measurements) };
+  const result = { isAlone, stops: stopsOf(measurements) };
   if (summaryStats === undefined) return result;
   const metrics = script.series.flatMap((series): [string, ScriptMetric][] => {
     const { name, type, contains } = series;

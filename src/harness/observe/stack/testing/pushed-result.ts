@@ -8,6 +8,7 @@ const cost = (value: number): CostValue => ({ value, samples: [value] });
 export function pushedResult(): PushedResult {
   return {
     name: 'shop',
+    requests: [],
     startedAt: new Date(1_000).toISOString(),
     shown: {
       exitCode: 0,

@@ -3,7 +3,6 @@
 import { formatBytes, formatCount, formatLatency, formatValue, plural } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { CallFigures } from '../../../result/parts/calls.ts';
-import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
@@ -56,5 +55,5 @@ export function callsPart(scenario: ScenarioResult): Part {
   return markup`<section class="part calls"><h3>Calls <span class="note">between the services, ${source}</span></h3>
 ${serviceMap(dependencies, ownSystem?.loadMs ?? durationMs)}${byName.length > 0 && table}
 ${byName.length > MAX_ROWS && markup`<p class="note">run.json has ${plural(byName.length - MAX_ROWS, 'more row')}.</p>`}
-${byName.length > 0 && !hasSurvey(scenario) && markup`<p class="note">Calls can be assigned to a route only if some of its requests ran while no other request did. <code>--count-calls</code> sends each route alone after the load.</p>`}</section>`;
+${byName.length > 0 && scenario.survey === undefined && markup`<p class="note">Calls can be assigned to a route only if some of its requests ran while no other request did. <code>--count-calls</code> sends each route alone after the load.</p>`}</section>`;
 }

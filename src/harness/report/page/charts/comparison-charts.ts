@@ -6,7 +6,7 @@ import { roundNumber } from '../../../result/storage/layout.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ChartPlaces } from './chart-places.ts';
 import type { ChartData, ChartSeries } from '../client/chart-data.ts';
-import { successTimes } from '../parts/key-figures.ts';
+import { mergeTimes } from '../../../result/statistics/merge-times.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { momentsOf, percentileChart, type Point, pointsEvery, rate, worst } from './scenario-charts.ts';
 import { seriesStyle } from './shades.ts';
@@ -28,7 +28,7 @@ function sideStyle({ label, number }: Side): Omit<ChartSeries, 'values'> {
 
 /** Draws several results of one scenario in shared charts. The base must be first in `sides`. */
 export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
-  const curves = sides.map((side) => ({ ...sideStyle(side), times: successTimes(side.scenario) }));
+  const curves = sides.map((side) => ({ ...sideStyle(side), times: mergeTimes(side.scenario.statistics) }));
   const spread = [
     ...distributionChart(sides).map((chart) => charts.add(chart, 'share of the successes after the warm-up')),
     ...percentileChart('Response time by percentile', curves).map((chart) => charts.add(chart)),
@@ -44,8 +44,8 @@ export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
 }
 
 /**
- * Returns the chart of the response time distributions. It plots shares, because the runs may differ in length. Empty for results
- * of older versions.
+ * Returns the chart of the response time distributions. It plots shares, because the runs may differ in length. Empty if a
+ * side has no distribution.
  */
 function distributionChart(sides: readonly Side[]): ChartData[] {
   const counts = sides.map(({ scenario: { timeline } }) => {

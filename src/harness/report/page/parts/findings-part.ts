@@ -1,7 +1,7 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
 import { linkWords, findingList, openQuestionList } from '../../text/causes/finding-lines.ts';
-import { type FindingLink, linkKind } from '../../../result/parts/findings.ts';
+import { type FindingLink } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { hasTooManyFailures } from '../../../verdict/too-many-failures.ts';
@@ -64,7 +64,7 @@ const FIGURES: Record<'cpu' | 'memory' | 'heap' | 'gc', MemberFigure> = {
 /** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
 function targetsOf(link: FindingLink, number: number): string[] {
   if (link.to === 'trace') return [`trace-${link.traceId}`];
-  const section = linkKind(link) !== link.to ? linkKind(link) : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
+  const section = { chart: 'resources', profile: 'profile', log: 'logs', calls: 'calls', growth: 'growth' }[link.to];
   const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
 }

@@ -6,9 +6,7 @@ import { subjectNoun } from '../../text/figures/figure-row.ts';
 import { figureRows } from '../../text/figures/figure-rows.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
-import { mergeTimes } from '../../../compare/figures/request-rows.ts';
-import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { percentilesMs, isMerelyMaximum } from '../../../result/parts/latency.ts';
+import { isMerelyMaximum } from '../../../result/parts/latency.ts';
 import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { pointsOf } from '../charts/scenario-charts.ts';
@@ -22,7 +20,7 @@ export interface KeyFigure {
   readonly text: (entry: Headline) => string;
   /** Returns the small text that goes with the value. */
   readonly note: (entry: Headline, noun: string) => string;
-  readonly ofSecond: (second: Second, scenario: ScenarioResult) => number | undefined;
+  readonly ofSecond: (second: Second) => number | undefined;
 }
 
 export const KEY_FIGURES: readonly KeyFigure[] = [
@@ -32,8 +30,7 @@ export const KEY_FIGURES: readonly KeyFigure[] = [
     value: ({ okPerSecond }) => okPerSecond,
     text: ({ okPerSecond }) => `${formatRate(okPerSecond)}/s`,
     note: ({ ended, dropped }, noun) => `${plural(ended, noun)}${dropped > 0 ? `, ${formatCount(dropped)} dropped` : ''}`,
-    // Results of older versions have only the rate of successes.
-    ofSecond: ({ ok, fail, info }, { requests }) => (requests === undefined ? ok : ok + fail + info),
+    ofSecond: ({ ok, fail, info }) => ok + fail + info,
   },
   {
     name: 'errors',
@@ -57,40 +54,18 @@ function percentileFigure(name: 'p50' | 'p95' | 'p99', note: KeyFigure['note']):
     note(entry, noun) {
       if (entry.max === undefined) return 'nothing succeeded';
       if (entry.dropped > 0) return 'dropped requests were not timed';
-      if (isMerelyMaximum(entry.timed ?? 0, name)) return `too few responses; the slowest took ${formatLatency(entry.max)}`;
-      return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry, noun);
+      if (isMerelyMaximum(entry.timed, name)) return `too few responses; the slowest took ${formatLatency(entry.max)}`;
+      return note(entry, noun);
     },
     ofSecond: (second) => percentileOf(second, name) ?? second.max,
   };
 }
 
-/** Response times of the successes after the warm-up, or during the warm-up if the scenario has no other phase. */
-export function successTimes({ statistics }: Pick<ScenarioResult, 'statistics'>): LatencyHistogram {
-  return mergeTimes(statistics);
-}
-
 /** Returns the figures of the first row of the table of requests. `okPerSecond` is that row's rate, which includes failures. */
 export function leadingFigures(scenario: ScenarioResult): Headline {
-  const [total] = scenario.requests === undefined ? [] : figureRows(scenario);
-  return total === undefined ? wholeOf(scenario) : { ...total, phase: 'baseline', okPerSecond: total.perSecond };
-}
-
-/** Returns the figures of whole operations in all phases together, which results of every version have. */
-export function wholeOf(scenario: ScenarioResult): Headline {
-  const [only, ...others] = scenario.headline?.filter(({ load }) => load === undefined) ?? [];
-  if (only !== undefined && others.length === 0) return only;
-  const { ok, fail, info, dropped, okPerSecond } = scenario.totals;
-  const times = successTimes(scenario);
-  return {
-    phase: 'baseline',
-    ended: ok + fail + info,
-    failed: fail + info,
-    dropped,
-    okPerSecond,
-    timed: times.count,
-    ...percentilesMs(times, 'p50', 'p95', 'p99'),
-    ...(times.count > 0 && { max: times.max / 1_000 }),
-  };
+  const [total] = figureRows(scenario);
+  if (total === undefined) return { phase: 'baseline', ended: 0, failed: 0, dropped: 0, okPerSecond: 0, timed: 0 };
+  return { ...total, phase: 'baseline', okPerSecond: total.perSecond };
 }
 
 /** Shows the large figures. Absent if no operation was due. */
@@ -118,7 +93,7 @@ const SPARK_POINTS = 40;
 /** Draws a sparkline of a figure over time, scaled from zero to its highest value. */
 function sparkline(scenario: ScenarioResult, { colour, ofSecond }: KeyFigure): Markup | undefined {
   const values = pointsOf(scenario, SPARK_POINTS).flatMap(({ seconds }, at) => {
-    const known = seconds.flatMap((second) => (second.phase === 'warmup' ? [] : (ofSecond(second, scenario) ?? [])));
+    const known = seconds.flatMap((second) => (second.phase === 'warmup' ? [] : (ofSecond(second) ?? [])));
     // Plot the worst second of each point: the lowest for the rate, and the highest for the other figures.
     return known.length === 0 ? [] : [{ at, value: colour === 'ok' ? Math.min(...known) : Math.max(...known) }];
   });

@@ -4,7 +4,6 @@ import type { Question } from '../../../result/parts/questions.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
 import { type Block, paragraph } from '../layout/block.ts';
 
-/** Returns no block for an older result, which has no questions. */
 export function coverageBlocks(questions: readonly Question[] | undefined): Block[] {
   const text = describeCoverage(questions);
   return text === '' ? [] : [paragraph(text, { tone: 'faint', place: 'top' })];

@@ -7,7 +7,6 @@ import { formatBytes, formatCount, plural, namesInShort } from '../../../../runt
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { describeSurveyFailures, failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
-import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, caughtFailureRows, failureRows } from '../figures/failures.ts';
@@ -98,7 +97,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     ...findings(scenario),
     sentences('·', describeSlowRoutes(scenario).slice(0, 1), { rank: RANK.cause, keep: 1 }),
     sentences('·', callSentences(scenario, scenario.survey !== undefined), {
-      rank: hasSurvey(scenario) ? RANK.figure : RANK.aside,
+      rank: scenario.survey !== undefined ? RANK.figure : RANK.aside,
     }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),

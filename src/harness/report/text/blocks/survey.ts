@@ -26,14 +26,14 @@ export const MAX_REMARKS = 3;
 const COLUMNS: readonly SurveyColumn[] = [
   { head: 'time', value: ({ timeMs }) => timeMs.median, format: ({ timeMs }) => formatLatency(timeMs.median) },
   { head: 'CPU', value: totalCpuMs, format: (figures) => formatLatency(totalCpuMs(figures)) },
-  { head: 'queries', value: ({ statements }) => statements.max, format: (figures) => formatSeen(figures, 'statements') },
+  { head: 'queries', value: ({ statements }) => statements?.max, format: (figures) => formatSeen(figures, 'statements') },
   {
     head: 'repeats',
     value: ({ repeats }) => (repeats > 1 ? repeats : 0),
     format: ({ repeats }) => (repeats > 1 ? formatCount(repeats) : '–'),
   },
-  { head: 'rows', value: ({ rows }) => rows.max, format: (figures) => formatSeen(figures, 'rows') },
-  { head: 'calls', value: ({ calls }) => calls.max, format: (figures) => formatSeen(figures, 'calls') },
+  { head: 'rows', value: ({ rows }) => rows?.max, format: (figures) => formatSeen(figures, 'rows') },
+  { head: 'calls', value: ({ calls }) => calls?.max, format: (figures) => formatSeen(figures, 'calls') },
   {
     head: 'round trips',
     value: (figures) => countRoundTrips(figures).max,
@@ -48,7 +48,8 @@ const COLUMNS: readonly SurveyColumn[] = [
 ];
 
 function formatSeen(figures: RouteFigures, quantity: 'statements' | 'rows' | 'calls'): string {
-  return figures.notSeen?.includes(quantity) === true ? '–' : formatPerRequest(figures[quantity]);
+  const counts = figures[quantity];
+  return counts === undefined ? '–' : formatPerRequest(counts);
 }
 
 function totalCpuMs({ cpuMs }: RouteFigures): number | undefined {
@@ -56,7 +57,7 @@ function totalCpuMs({ cpuMs }: RouteFigures): number | undefined {
 }
 
 /** Returns the round trips on the links that could not be read. */
-function countRoundTrips({ links }: RouteFigures): RouteFigures['calls'] {
+function countRoundTrips({ links }: RouteFigures): NonNullable<RouteFigures['calls']> {
   const unread = links.filter((link) => link.unread === true);
   const total = (figure: 'min' | 'median' | 'max'): number => sum(unread, ({ calls }) => calls[figure]);
   return { min: total('min'), median: total('median'), max: total('max') };

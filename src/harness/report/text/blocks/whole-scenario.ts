@@ -45,11 +45,10 @@ const MAX_ERROR_CODES = 20;
  * @param width of the terminal
  */
 export function wholeScenario(scenario: ScenarioResult, folder: string, width: number): Section {
-  const { name, description, survey, requests, dataGrowth } = scenario;
+  const { name, description, survey, dataGrowth } = scenario;
   const toParagraph = (sentence: string): Block => paragraph(quote(sentence));
-  // Results of older versions have no table of requests, so their routes are in the table of latencies.
-  const latencies = groupsOf(scenario).filter(({ group }) => group !== 'request' || requests === undefined);
-  const figures = requests === undefined ? undefined : requestFigures(scenario);
+  const latencies = groupsOf(scenario).filter(({ group }) => group !== 'request');
+  const figures = requestFigures(scenario);
   const parts: (Block | Block[])[] = [
     [toParagraph(description), describeSetting(scenario)],
     memberAlarms(scenario),
@@ -58,14 +57,14 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     thresholdSection(scenario),
     checkSection(scenario, folder, width),
     section('checks and metrics of flows', [ownFigureList(scenario)]),
-    section(`${subjectNoun(scenario)}s`, figures === undefined ? [] : figureBlocks(scenario, [figures])),
+    section(`${subjectNoun(scenario)}s`, figureBlocks(scenario, [figures])),
     { ...surveyTable(survey), indent: 2 },
     sentenceList('·', [...describeSlowRoutes(scenario), ...callSentences(scenario)]),
     { ...growthTable(dataGrowth), indent: 2 },
     survey?.suite ? describeSuite(survey).map(toParagraph) : totalSection(scenario),
     loadsTable(scenario),
     saturationSection(scenario),
-    latencySection(latencies, width, figures !== undefined && hasMark(figures.table, FEW_MARK)),
+    latencySection(latencies, width, hasMark(figures.table, FEW_MARK)),
     otherNamesHint(scenario).map(toParagraph),
     networkSection(scenario),
     costSection(scenario),

@@ -3,7 +3,6 @@
 import { formatCount, formatLatency, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
-import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { shownText } from '../exchange-lines.ts';
 
@@ -30,8 +29,8 @@ export function callSentences(scenario: ScenarioResult, onlyFailing = false): st
   const uncounted = [...new Set(steps.map(({ operation }) => operation))].filter(
     (name) => requests.has(name) && !routes.some((route) => route.name === name),
   );
-  if (hasSurvey(scenario) && routes.length > 0) counts.push('counted in extra requests');
-  if (hasSurvey(scenario) && uncounted.length > 0)
+  if (scenario.survey !== undefined && routes.length > 0) counts.push('counted in extra requests');
+  if (scenario.survey !== undefined && uncounted.length > 0)
     counts.push(`too few requests succeeded to count the calls of: ${namesInShort(uncounted)}`);
   else if (uncounted.length > 0) counts.push(`add --count-calls to count the calls of ${namesInShort(uncounted)}`);
   const where = survey?.ownSystem === undefined ? '' : " in the survey's load";

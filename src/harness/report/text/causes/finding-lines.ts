@@ -1,6 +1,6 @@
 // The findings of a scenario as blocks.
 
-import { type Finding, type FindingLink, type OpenQuestion, linkKind } from '../../../result/parts/findings.ts';
+import { type Finding, type FindingLink, type OpenQuestion } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Item, type List, type Section, section } from '../layout/block.ts';
 import { quote, type Phrase, quoteSentence } from '../layout/phrase.ts';
@@ -33,13 +33,12 @@ export function briefFindings(findings: readonly Finding[]): List {
   return { kind: 'list', marker: '▸', items };
 }
 
-export function toHeadline({ headline, sentence }: Finding): Item {
-  return { text: headline === undefined ? quoteSentence(sentence) : quote(headline), tone: 'strong' };
+export function toHeadline({ headline }: Finding): Item {
+  return { text: quote(headline), tone: 'strong' };
 }
 
 function describeInFull(finding: Finding, onward: Phrase | undefined): Item {
-  const body = finding.headline === undefined ? undefined : quoteSentence(finding.sentence);
-  return { ...toHeadline(finding), body, evidence: listEvidence(finding), onward };
+  return { ...toHeadline(finding), body: quoteSentence(finding.sentence), evidence: listEvidence(finding), onward };
 }
 
 /** A finding without a remedy keeps its evidence, which then says what to do. */
@@ -64,7 +63,8 @@ export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
 }
 
 function describeLink(link: FindingLink): Phrase {
-  return quote(`See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`);
+  const isOnPage = link.to === 'calls' || link.to === 'growth';
+  return quote(`See ${linkWords(link)}${isOnPage ? ' on the page' : ''}.`);
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', heap: 'heap', gc: 'garbage collection' } as const;
@@ -72,5 +72,5 @@ const CHARTS = { cpu: 'CPU', memory: 'memory', heap: 'heap', gc: 'garbage collec
 /** Names the target of a link, such as 'the memory chart of api'. */
 export function linkWords(link: FindingLink): string {
   if (link.to === 'trace') return `trace ${link.traceId}`;
-  return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : linkKind(link)} of ${link.member}`;
+  return `the ${link.to === 'chart' ? `${CHARTS[link.chart]} chart` : link.to} of ${link.member}`;
 }

@@ -19,7 +19,7 @@ export function describeParts(parts: NonNullable<MemberProfile['parts']>, count 
     .join(', ');
 }
 
-/** Returns no sentence if a function stands out, or if the profile is of an older version. */
+/** Returns no sentence if a function stands out, or if the profile has no parts. */
 export function describeFlatProfile(profile: MemberProfile, resources: readonly MemberResources[] = []): string[] {
   const hottest = listHottest(profile);
   if (profile.parts === undefined || hottest.some(({ share }) => share >= MAX_FLAT_SHARE)) return [];

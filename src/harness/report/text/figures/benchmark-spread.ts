@@ -1,4 +1,4 @@
-// Formats the time of a microbenchmark, and how far it can be trusted. Results of older versions have only a median.
+// Formats the time of a microbenchmark, and how far it can be trusted. The median stands in if no quiet time was measured.
 
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import {

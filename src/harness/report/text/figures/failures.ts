@@ -10,8 +10,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 
 export interface FailureRow {
-  /** Name of the load. Absent in results of older versions. */
-  readonly load?: string;
+  readonly load: string;
   readonly code: string;
   readonly outcome: Failure['outcome'];
   readonly count: number;
@@ -23,24 +22,8 @@ export interface FailureRow {
   readonly stack?: string;
 }
 
-export function failureRows(
-  scenario: Pick<
-    ScenarioResult,
-    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties' | 'survey'
-  >,
-): FailureRow[] {
-  const { errors, errorsByPhase = [], failures } = scenario;
-  if (failures !== undefined) return grouped(failures).map((row) => withAdvice(row, scenario));
-  return errors.map(({ code, outcome, count }) => ({
-    code,
-    outcome: outcome === 'info' ? 'info' : 'fail',
-    count,
-    phases: new Map(
-      errorsByPhase
-        .filter((each) => each.code === code && each.outcome === outcome)
-        .map((each) => [each.phase, each.count] as const),
-    ),
-  }));
+export function failureRows(scenario: Circumstances & Pick<ScenarioResult, 'failures'>): FailureRow[] {
+  return grouped(scenario.failures).map((row) => withAdvice(row, scenario));
 }
 
 /**
@@ -54,7 +37,7 @@ export function caughtFailureRows(scenario: ScenarioResult): FailureRow[] {
   );
 }
 
-type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties' | 'survey'>;
+type Circumstances = Pick<ScenarioResult, 'configuration' | 'routes' | 'stepFailures' | 'faults' | 'casualties' | 'survey'>;
 
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
@@ -65,7 +48,7 @@ function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
 }
 
 const LATE = 'no response within';
-/** Matches a timeout message, also in the wording of older results. */
+/** Matches a timeout message. */
 const SAYS_LATE = /^no (response|answer) within/;
 
 const LOGIN_PAGE = /\b(log[-_]?[io]n|sign[-_]?in|sso|saml2?|o?auth[02]?|authorize|authenticate|sessions?\/new)\b/i;
@@ -119,7 +102,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     // Add the name of the HTTP status only if the service sent no message, because a message says more.
     ...(sample === undefined ? [name] : []),
     ...(isToLogin ? ['a redirect to a login page means that the session is not accepted'] : []),
-    ...(isToLogin || status === 401 || status === 403 ? adviseOnCredentials(load, configuration) : []),
+    ...(isToLogin || status === 401 || status === 403 ? adviseOnCredentials(load, scenario) : []),
     ...(isRedirect && !isToLogin && !isInFlow ? [adviseOnRedirect(load, configuration)] : []),
     ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
@@ -127,29 +110,29 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
 }
 
 /** The client of a checked workload has the options of a flow's requests. */
-function adviseOnRedirect(load: string | undefined, { loads }: ScenarioResult['configuration']): string {
+function adviseOnRedirect(load: string, { loads }: ScenarioResult['configuration']): string {
   type Loads = Partial<Record<string, { readonly workload?: { readonly hasClient?: boolean } }>>;
-  if ((loads as Loads | undefined)?.[load ?? '']?.workload?.hasClient === true)
+  if ((loads as Loads | undefined)?.[load]?.workload?.hasClient === true)
     return "to follow it, give the client's request the option `redirects: 1`";
   return 'use the final URL, or set followRedirects (-L), or accept the status with expectStatus (--expect-status)';
 }
 
 /** Continues the advice on a timeout if the load's requests were quick enough in the survey. Otherwise returns ''. */
-function adviseOnOverload(load: string | undefined, limitMs: number, { survey, configuration }: Circumstances): string {
+function adviseOnOverload(load: string, limitMs: number, { survey, configuration }: Circumstances): string {
   const routes = survey?.routes.filter((route) => route.load === load) ?? [];
   const isQuickAlone = routes.every(
     ({ failed, figures }) => failed === 0 && figures !== undefined && figures.timeMs.max < limitMs,
   );
-  if (load === undefined || routes.length === 0 || !isQuickAlone) return '';
+  if (routes.length === 0 || !isQuickAlone) return '';
   type Loads = Partial<Record<string, { readonly executor?: string }>>;
   const hasRate = (configuration['loads'] as Loads | undefined)?.[load]?.executor?.endsWith('arrival-rate') === true;
   return `, or lower ${hasRate ? '--rate' : '--vus'}, because single requests were quick enough`;
 }
 
 /** Advises only on a load that sends one URL, because a flow has its own ways to log in. */
-function adviseOnCredentials(load: string | undefined, configuration: ScenarioResult['configuration']): string[] {
+function adviseOnCredentials(load: string, { configuration, routes }: Circumstances): string[] {
   type Loads = Partial<Record<string, { readonly workload?: { readonly headers?: object } }>>;
-  if (load === undefined || !showFixedRequests({ configuration }).has(load)) return [];
+  if (!showFixedRequests({ routes }).has(load)) return [];
   const workload = (configuration['loads'] as Loads)[load]?.workload;
   const sent = Object.keys(workload?.headers ?? {}).find((name) => CREDENTIAL_HEADER.test(name));
   return sent === undefined
@@ -166,15 +149,15 @@ function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Ci
 }
 
 /** Returns a load's own timeout in milliseconds. Undefined if the result does not store one. */
-function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configuration']): number | undefined {
+function timeoutOf(load: string, { loads }: ScenarioResult['configuration']): number | undefined {
   type Loads = Partial<Record<string, { readonly workload?: { readonly timeoutMs?: number } }>>;
-  return load === undefined ? undefined : (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
+  return (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
 }
 
 /** Whether a load's HTTP requests go through a proxy, so that it connects to the proxy and not to the service. */
-function usesProxy(load: string | undefined, { configuration: { loads, clients }, stepFailures = [] }: Circumstances): boolean {
+function usesProxy(load: string, { configuration: { loads, clients }, stepFailures = [] }: Circumstances): boolean {
   type Options = { readonly proxy?: string } | undefined;
-  const workload = (loads as Partial<Record<string, { readonly workload?: Options }>> | undefined)?.[load ?? '']?.workload;
+  const workload = (loads as Partial<Record<string, { readonly workload?: Options }>> | undefined)?.[load]?.workload;
   const isFlow = stepFailures.some((each) => each.load === load);
   return (isFlow ? (clients as { readonly http?: Options } | undefined)?.http : workload)?.proxy !== undefined;
 }

@@ -5,7 +5,7 @@ import { isDisturbed, type Subject, type Tally, tally } from '../../../result/pa
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { listInShort, showSubject } from '../verdict/subject-sentences.ts';
 
-type Counted = Pick<ScenarioResult, 'subjects' | 'phases'>;
+type Counted = Pick<ScenarioResult, 'subjects' | 'phases' | 'loads'>;
 
 interface Cost extends Tally {
   readonly subject: Subject;

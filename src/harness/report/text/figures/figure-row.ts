@@ -13,7 +13,7 @@ export interface FigureRow extends Omit<Headline, 'phase' | 'okPerSecond'> {
   readonly label: string;
   /** The name in the result. Undefined for totals. */
   readonly name?: string | undefined;
-  /** How many ended per second. Results of older versions have only the rate of successes. */
+  /** How many ended per second. */
   readonly perSecond: number;
   /** The statistics that a k6 script has chosen as columns. */
   readonly chosen?: Readonly<Record<string, number>> | undefined;
@@ -32,7 +32,6 @@ export function operationNoun({ subjects = [] }: Pick<ScenarioResult, 'subjects'
 
 /** Returns the word for what the first row of figures counts. */
 export function subjectNoun(scenario: ScenarioResult): 'request' | 'iteration' | 'operation' {
-  if (scenario.requests === undefined) return hasFlows(scenario) ? 'iteration' : 'operation';
   const loads = Object.values((scenario.configuration['loads'] ?? {}) as Record<string, { workload?: { kind?: string } }>);
   // The engine autocannon sends requests without measuring the network.
   const isRequest = (kind = ''): boolean => workloadKinds.has(kind) && workloadKind(kind).requestSpan !== undefined;
@@ -42,6 +41,5 @@ export function subjectNoun(scenario: ScenarioResult): 'request' | 'iteration' |
 
 /** Returns the heading of the rows' rates. */
 export function rateHead(scenario: ScenarioResult): string {
-  if (scenario.requests === undefined) return 'ok/s';
   return { request: 'req/s', iteration: 'iter/s', operation: 'ops/s' }[subjectNoun(scenario)];
 }

@@ -4,13 +4,11 @@ import { type RequestFigures, rowsByName } from '../../../result/parts/requests.
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { showLoadRow, showRow, findUrlRoute, showFixedRequests } from '../../../result/shown-names.ts';
 import { type FigureRow, FLOW_NAME, hasFlows, subjectNoun } from './figure-row.ts';
-import { olderRows } from './older-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
 
 /** Returns the total first, and then the iterations, loads, requests and steps. Empty if nothing ended. */
 export function figureRows(scenario: ScenarioResult): FigureRow[] {
   const { requests, flows = [], loads = [], totals } = scenario;
-  if (requests === undefined) return olderRows(scenario);
   const [total] = requests;
   if (total === undefined || total.count + totals.dropped === 0) return [];
   const iterations = flows.filter(({ kind }) => kind === 'iteration');

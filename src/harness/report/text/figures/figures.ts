@@ -6,8 +6,6 @@ import type { ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from './figure-row.ts';
 import { figureRows } from './figure-rows.ts';
 import { headlineTitle, listNamedEntries } from './headline.ts';
-import { countOf } from './latency-table.ts';
-import { fromHeadline } from './older-rows.ts';
 import { asRequests } from './request-view.ts';
 import { listRankedRows, type RouteRow } from './route-rows.ts';
 import type { Table } from '../layout/block.ts';
@@ -37,7 +35,12 @@ function routeFigures(scenario: ScenarioResult): Figures {
 export function shortFigures(scenario: ScenarioResult): Figures[] {
   const phases = listNamedEntries(scenario);
   if (scenario.faults.length === 0 || phases.length === 0) return [routeFigures(scenario)];
-  const rows = phases.map(({ name, entry }) => fromHeadline(entry, 'total', name));
+  const rows = phases.map(({ name, entry }): FigureRow => ({
+    ...entry,
+    kind: 'total',
+    label: name,
+    perSecond: entry.okPerSecond,
+  }));
   const ofPhases = { table: tableOf(headlineTitle(scenario), 'ok/s', rows), totals: rows.length };
   return scenario.steps === undefined && scenario.survey === undefined
     ? [ofPhases]
@@ -70,7 +73,7 @@ export function warmUpLegend(scenario: ScenarioResult, onlyIfSlow = false): stri
   const { warmUp = [], later = [] } = Object.groupBy(ok, ({ phase }) => (phase === 'warmup' ? 'warmUp' : 'later'));
   const slowestOf = (all: readonly Statistic[]): number => all.reduce((ms, each) => Math.max(ms, each.responseTime.max), 0);
   const [hiddenMs, shownMs] = [slowestOf(warmUp), slowestOf(later)];
-  const count = scenario.requests?.[0]?.inWarmUp ?? (later.length === 0 ? 0 : countOf(warmUp));
+  const count = scenario.requests[0]?.inWarmUp ?? 0;
   if (count === 0) return '';
   const isSlow = hiddenMs >= Math.max(2 * shownMs, shownMs + NOTABLY_SLOWER_MS);
   if (onlyIfSlow && !isSlow) return '';

@@ -25,7 +25,7 @@ interface NamedEntry {
 
 type Headlined = Pick<ScenarioResult, 'headline' | 'requestHeadline' | 'faults' | 'faultRows'>;
 
-/** Returns a row per phase, for all loads together. Empty for results of older versions. */
+/** Returns a row per phase, for all loads together. */
 export function headlineRows(scenario: Headlined): HeadlineRow[] {
   return listNamedEntries(scenario).map(({ name, entry }) => ({
     name,
@@ -95,17 +95,15 @@ export const FEW_MARK = '†';
 export const FEW_LEGEND = `${FEW_MARK} fewer than 10 responses were slower, so another run may give a very different value`;
 
 /**
- * Formats a percentile, with a mark if it rests on few samples. Results of older versions lack such a percentile, so the maximum
- * is shown as an upper bound (≤). If the generator dropped arrivals, the value is a lower bound (≥), because the dropped
- * operations were never timed.
+ * Formats a percentile, with a mark if it rests on few samples. If the generator dropped arrivals, the value is a lower bound (≥),
+ * because the dropped operations were never timed.
  */
 export function percentileText(
-  { dropped, max, timed = 0, ...entry }: Omit<Headline, 'phase' | 'okPerSecond'>,
+  { dropped, timed, ...entry }: Omit<Headline, 'phase' | 'okPerSecond'>,
   name: 'p50' | 'p95' | 'p99',
 ): string {
   const ms = entry[name];
-  if (ms === undefined) return dropped > 0 || max === undefined ? '–' : `≤${formatLatency(max)}`;
-  if (isMerelyMaximum(timed, name)) return '–';
+  if (ms === undefined || isMerelyMaximum(timed, name)) return '–';
   return `${dropped > 0 ? '≥' : ''}${formatLatency(ms)}${restsOnFewSamples(timed, name) ? FEW_MARK : ''}`;
 }
 

@@ -42,13 +42,9 @@ export function groupsOf({
 }: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'> & LoadContext): Group[] {
   const ok = all.filter(({ outcome }) => outcome === 'ok');
   const loads = [...new Set(all.map(({ load }) => load))];
-  /**
-   * Dropped arrivals make the times a lower bound only in the phases in which they occurred. Older results do not name those
-   * phases.
-   */
+  // Dropped arrivals make the times a lower bound only in the phases in which they occurred.
   const lacksDropped = ({ load, phase }: Statistic) =>
-    phase !== 'warmup' &&
-    results.some((result) => result.load === load && result.dropped > 0 && (result.droppedIn?.includes(phase) ?? true));
+    phase !== 'warmup' && results.some((result) => result.load === load && result.droppedIn?.includes(phase) === true);
   const ofFlows = all.some(({ operation }) => operation === FLOW_NAME) ? ', iterations' : '';
   const groups: Omit<Group, 'isLowerBound'>[] = [
     ...PHASES.map((phase) => ({

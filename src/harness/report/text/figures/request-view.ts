@@ -4,7 +4,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 
 /**
  * Returns the scenario with the requests of flows in place of their iterations, in `timeline` and `statistics`. A result without
- * such requests, or of an older version, is returned as it is.
+ * a timeline of such requests is returned as it is.
  */
 export function asRequests(scenario: ScenarioResult): ScenarioResult {
   const { requestTimeline, flows = [], statistics, steps = [] } = scenario;

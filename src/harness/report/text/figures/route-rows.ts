@@ -1,5 +1,6 @@
 // Joins all that a run knows of each route in one row: its times under load, its cost alone, its calls and its findings.
 
+import { sum } from '../../../../runtime/sum.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';
 import type { Finding, RouteId } from '../../../result/parts/findings.ts';
@@ -26,7 +27,7 @@ export function listRankedRows(scenario: ScenarioResult): RouteRow[] {
   if (scenario.survey !== undefined) return listRouteRows(scenario);
   const rows = figureRows(scenario);
   const routes = rows.filter(({ kind }) => kind === 'request').length + showFixedRequests(scenario).size;
-  return routes > MAX_UNRANKED && scenario.requests !== undefined ? listRouteRows(scenario) : rows;
+  return routes > MAX_UNRANKED ? listRouteRows(scenario) : rows;
 }
 
 /** Like `listRankedRows`, but each route gets a row, even if it is the only one. */
@@ -81,7 +82,7 @@ function compareRoutes(one: RouteRow, other: RouteRow): number {
 export function compareWorstRequests(one: SurveyedRoute | undefined, other: SurveyedRoute | undefined): number {
   const by = (value: (figures: RouteFigures) => number): number =>
     (other?.figures ? value(other.figures) : 0) - (one?.figures ? value(one.figures) : 0);
-  return by(({ statements, calls }) => statements.max + calls.max) || by(({ timeMs }) => timeMs.max);
+  return by(({ statements, calls }) => sum([statements, calls], (counts) => counts?.max ?? 0)) || by(({ timeMs }) => timeMs.max);
 }
 
 function costMs({ p50 = 0, timed = 0, surveyed }: RouteRow): number {

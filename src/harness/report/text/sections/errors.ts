@@ -33,7 +33,7 @@ function errorTable(failures: readonly FailureRow[], scenario: ScenarioResult, m
   const phases = phasesOfFailures(shown);
   const rows = shown.map(({ load, code, outcome, count, phases: counts, sample = '', stack }, at): Row => ({
     cells: [
-      load === undefined || load === shown[at - 1]?.load ? '' : quote(labelLoad(load, scenario)),
+      load === shown[at - 1]?.load ? '' : quote(labelLoad(load, scenario)),
       quote(code),
       { text: CERTAINTY[outcome], tone: outcome === 'info' ? 'doubtful' : 'faint' },
       formatCount(count),

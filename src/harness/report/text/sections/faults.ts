@@ -61,7 +61,7 @@ function describeFault(fault: FaultWindow, scenario: ScenarioResult): Item {
   };
 }
 
-/** Counts the operations in a fault's window. Empty for results of older versions. */
+/** Counts the operations in a fault's window. Empty if they were not counted. */
 export function operationFacts({ operations, errors: failed, windowEndMs, ...times }: Partial<FaultWindow>): string[] {
   if (operations === undefined || failed === undefined || windowEndMs === undefined) return [];
   const share = operations === 0 ? '' : ` (${formatShare(failed / operations)})`;
@@ -79,7 +79,7 @@ export function operationFacts({ operations, errors: failed, windowEndMs, ...tim
   ];
 }
 
-/** Explains whether p99 recovered after a fault. Undefined for results of older versions. */
+/** Explains whether p99 recovered after a fault. Undefined if that was not measured. */
 function recoveryWords(fault: Partial<FaultWindow>): string | undefined {
   const { recoveredMs, recoveryLimitMs, notRecovered, recoveryUnknown } = fault;
   const limit = recoveryLimitMs === undefined ? '' : ` (${formatDuration(recoveryLimitMs)} or less)`;

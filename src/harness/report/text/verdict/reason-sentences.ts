@@ -34,7 +34,7 @@ export function describeFailureCauses(scenario: ScenarioResult): string[] {
 }
 
 function hasFailedThreshold({ thresholds }: ScenarioResult): boolean {
-  return thresholds.some((each) => !each.passed && each.onlyWarns !== true && each.script !== undefined && isAboutFailures(each));
+  return thresholds.some((each) => !each.passed && each.script !== undefined && isAboutFailures(each));
 }
 
 /** Whether `describeFailureCauses` says what this warning would, which then is no mere warning. */
@@ -60,8 +60,6 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     }
     case 'threshold':
     case 'undecided-threshold':
-      // The table of thresholds has a mark for such a warning.
-      if (scenario.thresholds[reason.threshold]?.onlyWarns === true) return undefined;
       return describeThreshold(reason, scenario);
     case 'low-percentile': {
       const { metric, threshold } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
@@ -107,10 +105,6 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
       const { metric, threshold } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
       return `threshold ${metric} ${threshold} has passed without any sample, as it does in k6: check its metric and its tags`;
     }
-    case 'no-response':
-      return "no request got a response, so nothing was measured: check the script's addresses, and that the server runs";
-    case 'only-thresholds':
-      return "only the script's thresholds have decided the exit code of this run";
     case 'late-generator':
       return `the times and rates of this run are unreliable: ${scenario.lateness?.[0]}`;
     case 'failed':

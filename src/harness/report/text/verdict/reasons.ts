@@ -1,6 +1,5 @@
 // Explains in a few sentences what happened to a scenario, and why.
 
-import { linkKind } from '../../../result/parts/findings.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../../../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../../../result/schema.ts';
@@ -25,7 +24,7 @@ export function reasonsOf(
   leftOut: readonly ('failures' | 'knee' | 'unexplained slowness')[] = [],
 ): string[] {
   const { saturation, diagnosis } = scenario;
-  const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && linkKind(link) === 'calls') === true;
+  const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && link.to === 'calls') === true;
   const needsCause = isExplained || leftOut.includes('unexplained slowness');
   return [
     faultWords(scenario),
@@ -58,15 +57,11 @@ export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nod
 }
 
 /** Formats the longest time without a success, and the sum if there were several such times. */
-export function unavailableWords(unavailableMs: number, { longestOutageMs, longestWriteGapMs }: Partial<FaultWindow>): string {
+export function unavailableWords(unavailableMs: number, { longestOutageMs }: Partial<FaultWindow>): string {
   const total = formatDuration(unavailableMs);
-  if (longestOutageMs !== undefined) {
-    const longest = formatDuration(longestOutageMs);
-    return longest === total ? total : `${longest} at a time (${total} in all)`;
-  }
-  // An older result has only the sum. The longest gap between writes may show that it has several parts.
-  if (longestWriteGapMs === undefined) return `${total} in all`;
-  return unavailableMs >= 2 * longestWriteGapMs ? `${total} in all, in several gaps` : total;
+  if (longestOutageMs === undefined) return `${total} in all`;
+  const longest = formatDuration(longestOutageMs);
+  return longest === total ? total : `${longest} at a time (${total} in all)`;
 }
 
 /** Describes the fault that caused the longest outage, or else the most errors. */

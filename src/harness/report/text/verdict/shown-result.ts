@@ -43,7 +43,7 @@ export function showResult(run: Run, scenario: ScenarioResult, page: string): Pu
     judgements: [...listThresholds(scenario), ...listCheckers(scenario), ...listNamedChecks(scenario)]
       .sort((a, b) => TONE_ORDER.indexOf(a.tone) - TONE_ORDER.indexOf(b.tone))
       .map(({ tone: _tone, ...labels }) => labels),
-    findings: findings.map(({ headline: short, sentence, remedy = '' }) => ({ finding: short ?? sentence, remedy })),
+    findings: findings.map(({ headline: short, remedy = '' }) => ({ finding: short, remedy })),
     faults: scenario.faults.map(describeFault),
     page,
   };

@@ -31,15 +31,13 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     const setupFailure = scenario.notes?.find((note) => note.startsWith(SETUP_FAILURE));
     if (setupFailure !== undefined) return `${never}, after ${setupFailure}`;
     if (reason.exitCode !== EXIT.passed) return `${never}. To allow that, set ${allowance(subject, scenario)}`;
-    if (scenario.script?.onlyThresholds === true) return never;
     return reason.isCaught === true
       ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
       : `${never}, which is too few attempts to fail the run. A longer --duration gives more attempts`;
   }
   if (reason.kind === 'too-many-failures') {
     const often = `${name} failed too often: ${countFailures(reason, scenario)}, and the default allows ${formatShare(reason.allowed)}`;
-    // A k6 script cannot have a threshold on our metrics.
-    return scenario.script?.onlyThresholds === true ? often : `${often}. To allow more, set ${allowance(subject, scenario)}`;
+    return `${often}. To allow more, set ${allowance(subject, scenario)}`;
   }
   const fault = nameFault(reason.fault, scenario);
   if (reason.kind === 'still-waiting')

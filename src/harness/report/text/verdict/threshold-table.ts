@@ -49,11 +49,10 @@ export function labelThresholds(scenario: ScenarioResult): Omit<ShownThreshold, 
 const UNDECIDED: Mark = { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'undecided' };
 
 /** Returns the marks that show whether a threshold held, was missed, is undecided, or had nothing to judge. */
-export function thresholdMarks({ passed, undecided, onlyWarns, isUnjudged, unsampled }: Partial<ShownThreshold>): Mark {
+export function thresholdMarks({ passed, undecided, isUnjudged, unsampled }: Partial<ShownThreshold>): Mark {
   if (isUnjudged === true) return UNDECIDED;
   if (passed === true && unsampled === true) return { symbol: '·', tone: 'doubtful', emoji: '❔', word: 'no samples' };
   if (passed === true) return { symbol: '✓', tone: 'good', emoji: '✅', word: 'held' };
-  if (onlyWarns === true) return { symbol: '!', tone: 'doubtful', emoji: '⚠️', word: 'warning' };
   if (undecided === true) return UNDECIDED;
   return { symbol: '✗', tone: 'bad', emoji: '❌', word: 'not held' };
 }
@@ -94,8 +93,8 @@ function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
   return `${plural(untimed, what)} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
 }
 
-function defaultNote({ metric, threshold, isDefault, passed, onlyWarns }: ThresholdResult): string | undefined {
-  if (isDefault !== true || passed || onlyWarns === true) return undefined;
+function defaultNote({ metric, threshold, isDefault, passed }: ThresholdResult): string | undefined {
+  if (isDefault !== true || passed) return undefined;
   if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, even if its thresholds hold';
   if (metric.includes('phase:warmup'))
     return 'this is a default threshold: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';

@@ -1,20 +1,12 @@
 // Describes the verdicts of a scenario, with evidence.
 
-import {
-  CHECK_FAILED,
-  isAboutNodes,
-  loadsWithCheck,
-  nameOfChecks,
-  promiseWords,
-  unexplainedPaths,
-} from '../../../result/evidence.ts';
+import { CHECK_FAILED, isAboutNodes, loadsWithCheck, nameOfChecks, promiseWords } from '../../../result/evidence.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED } from '../../../result/parts/subjects.ts';
-import { formatCount, formatPercent, plural } from '../../../../runtime/numbers.ts';
+import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { type Marker, type Row, type Table, textColumn } from '../layout/block.ts';
-import { showLoad } from '../../../result/shown-names.ts';
 import { quoteSentence, quoteLink } from '../layout/phrase.ts';
 import { shownThresholds } from './threshold-table.ts';
 import { showVerdict } from '../../../result/shown-verdict.ts';
@@ -58,7 +50,12 @@ export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
     ...(nodes === undefined
       ? []
       : [{ question: 'nodes?', verdict: nodes, ...VERDICT_MARKS[nodes], words: nodesWords(scenario) } as const]),
-    { question: 'explained?', verdict: explained, ...VERDICT_MARKS[explained], words: explainedWords(scenario) },
+    {
+      question: 'explained?',
+      verdict: explained,
+      ...VERDICT_MARKS[explained],
+      words: scenario.diagnosis?.summary ?? NO_DIAGNOSIS,
+    },
     { question: 'changed?', verdict: changed, ...VERDICT_MARKS[changed], words: CHANGED[changed] },
   ];
 }
@@ -93,7 +90,7 @@ function showSpeed(scenario: ScenarioResult): ShownVerdict {
 
 function fastWords(scenario: ScenarioResult): string {
   const { verdicts } = scenario;
-  const thresholds = shownThresholds(scenario).filter(({ onlyWarns }) => onlyWarns !== true);
+  const thresholds = shownThresholds(scenario);
   const open = thresholds.filter(({ undecided }) => undecided).length;
   const missed = thresholds.filter(({ passed }) => !passed).length - open;
   const number = thresholds.length;
@@ -115,7 +112,7 @@ function unjudgedWords({ status }: ScenarioResult): string {
   return 'no thresholds were set';
 }
 
-/** Counts the successes, such as '150 of 200 operations succeeded'. Empty for results of older versions. */
+/** Counts the successes, such as '150 of 200 operations succeeded'. Empty without loads. */
 function successWords({ loads = [], subjects }: ScenarioResult): string[] {
   const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   const { count, words } = refusalsOf(subjects);
@@ -134,8 +131,7 @@ function refusalsOf(subjects: ScenarioResult['subjects'] = []): { readonly count
 
 function correctWords(scenario: ScenarioResult): string {
   const { checks, checked, verdicts } = scenario;
-  // Leave out the checks of the nodes' own events, except in results of older versions, which counted those as correctness.
-  const own = checked === undefined ? checks : checks.filter((check) => !isAboutNodes(check));
+  const own = checks.filter((check) => !isAboutNodes(check));
   if (verdicts.correct === 'unchecked')
     return checked === undefined || checked.of === 0
       ? 'the scenario has no checker'
@@ -146,13 +142,12 @@ function correctWords(scenario: ScenarioResult): string {
   const decisive = own.filter(({ verdict }) => verdict === verdicts.correct);
   const names = nameOfChecks(decisive);
   const reasons = decisive.flatMap(({ reason }) => reason ?? []).join('; ');
-  const most = Math.max(0, ...decisive.map(({ operations }) => operations));
   const evidence =
     checked === undefined || own.every(({ hook }) => hook !== undefined)
       ? []
       : [checkedWords(checked, scenario) + historyWords(scenario, checked)];
   const words = {
-    valid: checked === undefined ? `${names} of ${formatCount(most)} operations` : names,
+    valid: names,
     violated: `the system failed a check of correctness: ${names}`,
     unknown: `correctness is undecided: ${reasons || names || 'too few operations succeeded. Fix their failures, and run it again'}`,
   };
@@ -213,33 +208,13 @@ function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
     : reasons || 'the nodes reported too few events to check';
 }
 
-/** Says how many of the nodes' databases were compared. Empty for a single node, and for results of older versions. */
+/** Says how many of the nodes' databases were compared. Empty for a single node. */
 function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string[] {
   if (compared === undefined || nodes < 2) return [];
   return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
 }
 
-function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string {
-  if (diagnosis !== undefined) return diagnosis.summary;
-  // The rest of this function is for results of older versions, which have no diagnosis.
-  const slowest = traces?.list.filter(({ keptFor }) => keptFor.includes('slowest')) ?? [];
-  if (verdicts.explained === 'complete')
-    return `timeline, fault windows and complete traces of ${formatCount(slowest.filter(({ missing }) => missing === undefined).length)} of the slowest requests`;
-  const lost = traces === undefined ? 0 : traces.spansLost + traces.spansDropped;
-  if (lost > 0)
-    return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more spans arrived than the run can keep'}`;
-  const [unexplained] = traces === undefined ? [] : unexplainedPaths(traces);
-  if (unexplained !== undefined) {
-    const { load, phase, bucket, shares } = unexplained;
-    const other = shares.find(({ part }) => part === 'other')?.share ?? 0;
-    const where = bucket === 'p99' ? 'at p99' : 'of the slowest requests';
-    return `${formatPercent(other)} of the time ${where} of ${showLoad(load)} (${phase}) is unexplained: the system sends no spans for it`;
-  }
-  const missing = slowest.flatMap((trace) => trace.missing ?? []);
-  return missing.length === 0
-    ? 'timeline and fault windows; no traces of the slowest requests'
-    : `timeline and fault windows; the traces of the slowest requests are incomplete: ${missing.at(-1)}`;
-}
+const NO_DIAGNOSIS = 'no search for causes was made';
 
 const CHANGED: Record<Verdicts['changed'], string> = {
   unchecked: 'not compared with another commit',

@@ -1,4 +1,4 @@
-// Versions 0.6 to 0.31 stored a second name beside some benchmarks and routes: the one that they had in version 0.1 or 0.20.
+// Releases up to 0.31 stored a second name beside some benchmarks and routes: the one that they had in version 0.1 or 0.20.
 
 const FIELDS: ReadonlySet<string> = new Set(['formerId', 'formerName', 'formerNames']);
 

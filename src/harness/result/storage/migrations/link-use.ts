@@ -1,14 +1,12 @@
-// Tells whether the times of a result went through links, which slow a service that makes many calls.
+// The first releases did not record whether the times went through links. The scenario's options usually tell.
 
 import { z } from 'zod';
-import type { ScenarioResult } from './schema.ts';
+import type { ScenarioResult } from '../../schema.ts';
 
 const faultList = z.array(z.object({ kind: z.string() })).default([]);
 
-/** The options that chose the network in the versions that did not record `linkUse`. */
-const olderOptions = z.object({
+const networkOptions = z.object({
   system: z.object({ links: z.boolean().optional(), network: z.string().optional() }).optional(),
-  cluster: z.object({ links: z.boolean().optional() }).optional(),
   faults: faultList,
   nemesis: z.object({ mix: faultList }).optional(),
   recordDetails: z.boolean().optional(),
@@ -17,17 +15,18 @@ const olderOptions = z.object({
 /** The faults of those versions that left the network of containers as it was. */
 const MEMBER_FAULTS: ReadonlySet<string> = new Set(['crash', 'restart', 'pause', 'stutter', 'wipe', 'disconnect']);
 
-/** Undefined if an older result does not tell, as with containers whose faults may have acted on packets or on links. */
-export function wentThroughLinks(scenario: ScenarioResult): boolean | undefined {
-  return scenario.linkUse?.used ?? inferLinkUse(scenario);
+export function inferLinkUse(scenario: ScenarioResult): void {
+  const used = wentThroughLinks(scenario);
+  if (used !== undefined) scenario.linkUse ??= { used };
 }
 
-function inferLinkUse({ target, configuration, memberNetwork, calls, links }: ScenarioResult): boolean | undefined {
+/** Undefined if the result does not tell, as with containers whose faults may have acted on packets or on links. */
+function wentThroughLinks({ target, configuration, memberNetwork, calls, links }: ScenarioResult): boolean | undefined {
   if (links !== undefined || (calls?.dependencies.length ?? 0) > 0) return true;
-  const options = olderOptions.safeParse(configuration).data;
+  const options = networkOptions.safeParse(configuration).data;
   if (options === undefined) return undefined;
-  const { system, cluster, faults, nemesis, recordDetails } = options;
-  const hasLinks = (system ?? cluster)?.links;
+  const { system, faults, nemesis, recordDetails } = options;
+  const hasLinks = system?.links;
   // The target 'compose' is a reference cluster that was already running.
   if (['external', 'kubernetes', 'compose'].includes(target) || hasLinks === false || memberNetwork === 'private') return false;
   if (target === 'processes' || memberNetwork === 'links') return true;
