@@ -5,13 +5,18 @@ import type { ComparedRow } from '../documents/rows.ts';
 import { nameQuestion, type PlannedQuestion } from '../parts/questions.ts';
 import type { GatedRoute } from '../parts/routes.ts';
 import { showFigure } from '../shown-names.ts';
-import { splitId } from './parse-names.ts';
 
 type Identified = Pick<ComparedRow, 'id' | 'question'>;
 
 /** Returns an id such as 'shop buyers: GET /cart'. */
 export function printRouteId({ scenario, load, name }: GatedRoute): string {
   return `${scenario} ${load}: ${name}`;
+}
+
+/** The inverse of `printRouteId`, for the short forms that lists may use. `load` may be a service, and `name` may end with a figure. */
+function splitId(id: string): GatedRoute | undefined {
+  const [, scenario = '', load = '', name] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
+  return name === undefined ? undefined : { scenario, load, name };
 }
 
 export function isSameRoute(one: GatedRoute | undefined, other: GatedRoute): boolean {
