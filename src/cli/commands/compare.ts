@@ -21,6 +21,7 @@ import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { readEach, SKIP_OPTION, unifyIds } from '../recorded-results.ts';
 import { asksForResilience, compareMatrices, RESILIENCE_OPTION } from '../compare-resilience.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { toComparisonDocument } from '../../harness/result/documents/comparison-document.ts';
 
 const COMPARISON_PAGE = 'comparison.html';
 const FORMATS = ['text', 'json', 'markdown'] as const;
@@ -100,7 +101,8 @@ Examples:
       return code;
     }
     const options = { colour: wantsColour(out), width: widthOf(out), all: flag(invocation, 'all') };
-    if (format === 'json') out.write(`${JSON.stringify(shown, null, 2)}\n`);
+    const documents = comparisons.map(toComparisonDocument);
+    if (format === 'json') out.write(`${JSON.stringify(documents.length === 1 ? documents[0] : documents, null, 2)}\n`);
     else if (format === 'markdown') out.write(renderComparisonMarkdown(shown));
     else out.write(renderComparison(shown, options));
     return code;

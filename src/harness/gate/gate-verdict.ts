@@ -2,7 +2,7 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { Gate } from '../result/documents/gate.ts';
-import { type Acceptance, type ComparedRow, isJudged } from '../result/documents/rows.ts';
+import { type Acceptance, type GateRow, isJudged } from '../result/documents/rows.ts';
 import { nameQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 import { isBlocking } from '../verdict/questions.ts';
 import { accept, type AcceptedGap } from './lists/accepted.ts';
@@ -56,32 +56,32 @@ function withExit(gate: Omit<Gate, 'exit'>): Gate {
 }
 
 /** Returns the ids of the figures that keep the gate from passing. Empty if it fails anyway, because rounds cannot change that. */
-export function findOpenFigures(judged: readonly ComparedRow[], rules: GateRules): string[] {
+export function findOpenFigures(judged: readonly GateRow[], rules: GateRules): string[] {
   if (hasFailed(judged, rules)) return [];
   const open = new Set(findBlocking(judged, rules).map(questionKey));
   return judged.flatMap((each) => (open.has(questionKey(askAbout(each))) ? each.id : []));
 }
 
-export function hasFailed(judged: readonly ComparedRow[], rules: GateRules): boolean {
+export function hasFailed(judged: readonly GateRow[], rules: GateRules): boolean {
   return findBlocking(judged, rules).some(({ answer }) => answer === 'failed');
 }
 
 /** Whether a row fails the gate because it got worse, and not because it could not be measured. */
-export function hasRegression(judged: readonly ComparedRow[], rules: GateRules): boolean {
+export function hasRegression(judged: readonly GateRow[], rules: GateRules): boolean {
   return hasFailed(
     judged.filter(({ verdict }) => verdict === 'slower'),
     rules,
   );
 }
 
-function findBlocking(judged: readonly ComparedRow[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
+function findBlocking(judged: readonly GateRow[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
   const { subjects } = ignoreSmallChanges({ subjects: judged.map((each) => accept(each, acceptances)), counts: [] }, minChange);
   const answers = subjects.map((each) => answerSubject(each, strict));
   return acceptGaps(answers, subjects, gaps).filter(isBlocking);
 }
 
 /** An entry excuses a lack of evidence. It does not excuse a figure whose rounds point to a regression. */
-function acceptGaps(questions: readonly Question[], subjects: readonly ComparedRow[], gaps: GateRules['gaps'] = []): Question[] {
+function acceptGaps(questions: readonly Question[], subjects: readonly GateRow[], gaps: GateRules['gaps'] = []): Question[] {
   const rows = new Map(subjects.filter(isJudged).map((each) => [questionKey(askAbout(each)), each]));
   return questions.map((question) => {
     const { figure: _, answer, ...thing } = question;

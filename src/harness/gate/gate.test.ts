@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
-import type { ComparedRow, Measure } from '../result/documents/rows.ts';
+import type { GateRow, Measure } from '../result/documents/rows.ts';
 import { sampleServiceGate } from '../report/text/testing/sample-gate.ts';
 import type { Experiment } from '../compare/rounds/experiment.ts';
 import { concludeGate } from './gate-verdict.ts';
@@ -12,7 +12,7 @@ import type { Series } from '../compare/rounds/play-rounds.ts';
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
 const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log(ratio) + (at - 4.5) / 1_000);
 
-function seriesOf(better: ComparedRow['better'], ratio: number, over: Partial<Series> = {}): Series {
+function seriesOf(better: GateRow['better'], ratio: number, over: Partial<Series> = {}): Series {
   const metric = { id: 'closed-loop throughput', measure: 'time', unit: 'per second', better } as const;
   const experiment: Experiment = { kind: 'scenario', id: 'closed-loop', metrics: [metric], play: () => Promise.resolve([]) };
   return {
@@ -31,9 +31,9 @@ function seriesOf(better: ComparedRow['better'], ratio: number, over: Partial<Se
   };
 }
 
-const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as ComparedRow;
+const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as GateRow;
 
-const exitOf = (subject: ComparedRow, strict = false) =>
+const exitOf = (subject: GateRow, strict = false) =>
   concludeGate({ ...sampleServiceGate(), subjects: [subject] }, { strict }).exit;
 
 test.each([
@@ -149,5 +149,5 @@ test('a mean and memory are listed when they changed, and once', () => {
   const more = { ...of('a/one allocated', 'allocated', 1.3), first: Array.from({ length: 9 }, () => Math.log(1.3)), rerun: [] };
   const [allocated] = subjectsOf([more], 'the budget');
   expect(allocated).toMatchObject({ id: 'a/one allocated', verdict: 'undecided' });
-  expect(exitOf(allocated as ComparedRow).code).toBe(EXIT.invalid);
+  expect(exitOf(allocated as GateRow).code).toBe(EXIT.invalid);
 });

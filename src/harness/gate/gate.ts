@@ -9,7 +9,7 @@ import { sum } from '../../runtime/sum.ts';
 import { LOOKS } from '../compare/rounds/gate-rule.ts';
 import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { type Gate, GATE_VERSION } from '../result/documents/gate.ts';
-import { type Acceptance, type ComparedRow, isMeasured } from '../result/documents/rows.ts';
+import { type Acceptance, type GateRow, isMeasured } from '../result/documents/rows.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
 import { judgeLikelyFirst } from './first-look.ts';
@@ -217,7 +217,7 @@ async function measure(
 ): Promise<Pick<Gate, 'subjects' | 'counts'>> {
   const { clock, signal } = context;
   const endMs = clock.now() + budgetMs;
-  let counted: ComparedRow[] = [];
+  let counted: GateRow[] = [];
   for (const group of groups) counted.push(...((await group.count?.(endMs - clock.now())) ?? []));
   const timed = groups.flatMap(({ experiments }) => experiments).filter((each) => !counted.some(({ id }) => id === each.id));
   const series = await playRounds(timed, {
@@ -229,7 +229,7 @@ async function measure(
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   if (!signal.aborted && !hasFailed([...counted, ...judged], rules))
     for (const group of groups) counted = [...((await group.countRest?.(counted, endMs - clock.now())) ?? counted)];
-  let subjects: readonly ComparedRow[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
+  let subjects: readonly GateRow[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   for (const group of groups)

@@ -4,7 +4,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, formatShare, plural } from '../../runtime/numbers.ts';
 import { perOperation } from '../result/documents/comparison.ts';
 import type { Gate } from '../result/documents/gate.ts';
-import { type ComparedRow, isMeasured, markLowerBound, type MeasuredRow, shownValues } from '../result/documents/rows.ts';
+import { type GateRow, isMeasured, markLowerBound, type MeasuredRow, shownValues } from '../result/documents/rows.ts';
 import { formatCost } from '../result/parts/costs.ts';
 import { nameQuestion, type PlannedQuestion, type Question } from '../result/parts/questions.ts';
 import { type CommandVerdict, completeAnswers, judgeQuestions } from './questions.ts';
@@ -53,12 +53,12 @@ export function judgeGateAnswers({ status, questions }: Omit<Gate, 'exit'>, pass
 }
 
 /** Returns the question that a row or a metric answers. */
-export function askAbout({ id, question }: Pick<ComparedRow, 'id' | 'question'>): PlannedQuestion {
+export function askAbout({ id, question }: Pick<GateRow, 'id' | 'question'>): PlannedQuestion {
   return question ?? { topic: 'benchmark', name: id };
 }
 
 /** @param summary the headline of a gate with a regression */
-export function answerSubject(subject: ComparedRow, strict = false, summary = 'slower'): Question {
+export function answerSubject(subject: GateRow, strict = false, summary = 'slower'): Question {
   const asked = askAbout(subject);
   if (subject.type === 'skipped') return { ...asked, answer: 'held' };
   const { id, verdict, reason, violated, harmless, notRequired } = subject;

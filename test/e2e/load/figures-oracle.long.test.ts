@@ -13,6 +13,7 @@ import { known } from '../../../src/runtime/assert.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { formatLatency, formatRate } from '../../../src/runtime/numbers.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
+import { asJson } from '../../../src/harness/compare/testing/documents.ts';
 
 const folder = scenarioFolder('figures');
 
@@ -74,7 +75,7 @@ test.for(['threads', ...nightly('an agent')])("the figures of %s agree with a re
   expect((await run.ended).code, run.out() + run.err()).toBe(0);
   const stored = await folder.resultOf(results);
   const result = known(stored.scenarios[0], 'a scenario');
-  const compared = compareRuns(stored, stored).requests ?? [];
+  const compared = asJson(compareRuns(stored, stored)).requests ?? [];
   const page = readFileSync(known(globSync(join(results, '*/report.html'))[0], 'a page'), 'utf8');
   const rowOf = (name: string) =>
     known(

@@ -1,6 +1,6 @@
 // Checks that a gate which fails does so for the right route, with the right counts and the right query.
 
-import type { ComparedRow, CountRow } from '../../../src/harness/result/documents/rows.ts';
+import type { GateRow, CountRow } from '../../../src/harness/result/documents/rows.ts';
 import type { Journal } from '../model/outcome.ts';
 import { resolveName, type Trial } from '../model/trial.ts';
 import { type Mistake, namesRoute, namesTable } from './mistake.ts';
@@ -8,12 +8,12 @@ import { listHarmful } from './verdict.ts';
 
 const LOSSES: Readonly<Record<string, string>> = { 'dropped-index': 'index', 'wrapped-column': 'index', 'lost-limit': 'bound' };
 
-function listFailedCounts(subjects: readonly ComparedRow[]): CountRow[] {
+function listFailedCounts(subjects: readonly GateRow[]): CountRow[] {
   return subjects.filter((row) => row.type === 'count').filter(({ verdict }) => verdict === 'slower');
 }
 
 /** Each lost index or bound needs its row, unless the route fails for its rows anyway. No other table may have one. */
-function checkPlanRows({ application, changes }: Trial, subjects: readonly ComparedRow[]): Mistake[] {
+function checkPlanRows({ application, changes }: Trial, subjects: readonly GateRow[]): Mistake[] {
   const hasMoreRows = (route: string): boolean =>
     listFailedCounts(subjects).some(({ id, counted }) => counted.quantity === 'rows' && namesRoute(id, application, route));
   const expected = changes.flatMap((change) => {
@@ -31,7 +31,7 @@ function checkPlanRows({ application, changes }: Trial, subjects: readonly Compa
   return [{ category: 'wrong figure', check: 'the rows of plans', detail: `${shown.join()} in place of ${expected.join()}` }];
 }
 
-export function checkGateRows(trial: Trial, subjects: readonly ComparedRow[], journals: readonly Journal[]): Mistake[] {
+export function checkGateRows(trial: Trial, subjects: readonly GateRow[], journals: readonly Journal[]): Mistake[] {
   const { application } = trial;
   const harmful = listHarmful(trial);
   if (harmful.length === 0) return [];

@@ -8,6 +8,7 @@ import type { RecordLine } from '../../../src/harness/observe/metrics/record.ts'
 import { trendName } from '../../../src/harness/result/documents/trends.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
 import { assert } from '../../../src/runtime/assert.ts';
+import { toComparisonDocument } from '../../../src/harness/result/documents/comparison-document.ts';
 
 export function readStoredText(path: string): string {
   const bytes = readFileSync(path);
@@ -22,7 +23,9 @@ function withoutMachine(run: Run, id: string): Run {
 
 /** Returns the figures of the stored run that `compare` does not compare with today's, each with the reason. */
 export function findUncompared(stored: Run, today: Run): string[] {
-  const { measurements, onlyInBase, exit } = compareRuns(withoutMachine(stored, 'stored'), withoutMachine(today, 'today'));
+  const { measurements, onlyInBase, exit } = toComparisonDocument(
+    compareRuns(withoutMachine(stored, 'stored'), withoutMachine(today, 'today')),
+  );
   const incomparable = measurements.filter(({ verdict }) => verdict === 'incomparable');
   return [
     ...incomparable.map(({ name, metric, reason }) => `${name} ${metric}: ${reason}`),

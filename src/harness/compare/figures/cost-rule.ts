@@ -2,6 +2,8 @@
 
 import { COST_WORDS, type CostAccount, type CostFigure } from '../../result/parts/costs.ts';
 import { mannWhitney } from '../statistics/mann-whitney.ts';
+import type { RecordedVerdict } from '../../result/documents/recorded-rows.ts';
+import { findDirection } from './compare-samples.ts';
 
 /** A figure has risen only if it exceeds the factor and also the allowances. */
 interface CostLimit {
@@ -82,9 +84,8 @@ export function recordedCostLimit(scale: CostScale, base: number): number {
   return isSteadyCost(scale.figure) || scale.figure === 'elections' ? limit : costLimit(scale, limit);
 }
 
-export function judgeRecordedCost(scale: CostScale, base: number, head: number): 'worse' | 'better' | 'small' {
-  if (head > recordedCostLimit(scale, base)) return 'worse';
-  return base > recordedCostLimit(scale, head) ? 'better' : 'small';
+export function judgeRecordedCost(scale: CostScale, base: number, head: number): RecordedVerdict {
+  return findDirection({ base, head }, (value) => recordedCostLimit(scale, value));
 }
 
 export type Certainty = 'certain' | 'likely' | 'possible';

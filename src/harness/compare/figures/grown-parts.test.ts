@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
 import { renderComparisonPage } from '../../report/page/comparison-page.ts';
 import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
-import { comparisonSchema } from '../../result/documents/comparison.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { CriticalPath, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { compareRuns } from '../recorded/compare.ts';
+import { asJson, checked } from '../testing/documents.ts';
 
 type Parts = Record<`${string}: ${string}`, readonly [ms: number, calls?: number]>;
 
@@ -37,8 +37,7 @@ function runOf(parts: Parts, more: Partial<ScenarioResult> = {}): Run {
 
 const BASE = runOf({ 'shop: SELECT ?': [7], 'pricing: GET /': [3] });
 const SLOW: Parts = { 'shop: SELECT ?': [10], 'pricing: GET /': [95] };
-const renderAgainstBase = (head: Run) =>
-  renderComparison(comparisonSchema.parse(compareRuns(BASE, head)), { colour: false, width: 140 });
+const renderAgainstBase = (head: Run) => renderComparison(checked(compareRuns(BASE, head)), { colour: false, width: 140 });
 
 test('a large slowdown opens the comparison, with the part that grew', () => {
   const text = renderAgainstBase(runOf(SLOW));
@@ -60,8 +59,7 @@ test('one that cannot be judged gets no tick either', () => {
 test('many more failures open the comparison, also where no threshold forbids them', () => {
   const failing = (fail: number, parts: Parts = { 'shop: SELECT ?': [7], 'pricing: GET /': [3] }) =>
     runOf(parts, { totals: { ...(BASE.scenarios[0] as ScenarioResult).totals, ok: 1_000 - fail, fail, info: 0 } });
-  const text = (base: Run, head: Run) =>
-    renderComparison(comparisonSchema.parse(compareRuns(base, head)), { colour: false, width: 140 });
+  const text = (base: Run, head: Run) => renderComparison(checked(compareRuns(base, head)), { colour: false, width: 140 });
   expect(text(failing(0), failing(320))).toContain(
     '! more requests fail, which faults or chance may explain (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
   );
@@ -118,7 +116,7 @@ test("the machine's speed only weakens a scenario's change, and leaves a fixed r
         loopback: speed,
       },
     });
-    const { measurements } = compareRuns(on(10, 1), on(ms, machine));
+    const { measurements } = asJson(compareRuns(on(10, 1), on(ms, machine)));
     return { p50: measurements[0], rate: measurements.find(({ metric }) => metric === 'successes') };
   };
   for (const [ms, machine, corrected, verdict] of [

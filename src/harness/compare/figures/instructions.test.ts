@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
 import { renderTrends } from '../../report/text/comparison/trends-text.ts';
-import { comparisonSchema } from '../../result/documents/comparison.ts';
 import type { Environment } from '../../result/schema.ts';
 import { trendsSchema } from '../../result/documents/trends.ts';
 import { compareRuns } from '../recorded/compare.ts';
 import { judgeInstructions } from './instructions.ts';
 import { emptyRun, normal, recorded } from '../testing/recordings.ts';
 import { trendsOf } from '../trends/trends.ts';
+import { checked } from '../testing/documents.ts';
 
 test.each([
   ['same', [1_000], [1_004]],
@@ -42,7 +42,7 @@ describe('recorded counts', () => {
   const TEXT = { colour: false, width: 160 };
 
   test('fail a comparison with 1 % more, also on another processor', () => {
-    const { exit } = comparisonSchema.parse(compareRuns(run(1_000), run(1_010, { cpuModel: 'another' })));
+    const { exit } = checked(compareRuns(run(1_000), run(1_010, { cpuModel: 'another' })));
     expect(exit).toEqual({ code: 94, reasons: ['a/b: 1000 instructions per operation became 1010'] });
     expect(compareRuns(run(1_000), run(1_002)).exit.code).toBe(0);
   });

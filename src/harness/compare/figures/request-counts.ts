@@ -2,11 +2,13 @@
 
 import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import type { RequestComparison, RequestQuantity } from '../../result/documents/comparison.ts';
+import type { RequestQuantity } from '../../result/documents/comparison.ts';
 import { unpackSamples } from '../../result/parts/samples.ts';
 import { compareSamples, describeRisen, findDirection } from './compare-samples.ts';
 import { countLimit, findCountCauses } from './count-rule.ts';
 import { countsOfRow, type IdentifiedRow, nameRow, type RecordedCount } from './row-figures.ts';
+import type { RecordedCountRow } from '../../result/documents/recorded-rows.ts';
+import { unitOfQuantity } from '../../result/documents/trends.ts';
 
 /** Failures rose much if their share doubled and rose by `SOME_MORE` percentage points, or if it rose by `MUCH_MORE`. */
 const SOME_MORE = 1;
@@ -17,9 +19,7 @@ const SIZE_NOISE = 0.1;
 /** A mean over all requests varies with their mix. */
 const CALL_NOISE = 0.5;
 
-const WORDS = { slower: 'more', faster: 'fewer', same: 'same' } as const;
-
-export type RecordedChange = Pick<RequestComparison, 'base' | 'head' | 'verdict' | 'reason'>;
+export type RecordedChange = Pick<RecordedCountRow, 'base' | 'head' | 'verdict' | 'reason' | 'hasMoved'>;
 
 /** Both values are in percent. */
 export function failsMuchMore(base: number, head: number): boolean {
@@ -35,7 +35,7 @@ export function compareRecorded(
   const base = medianOf(earlier.map(({ value }) => value));
   const head = medianOf(later.map(({ value }) => value));
   if (quantity === 'failures')
-    return { base, head, verdict: failsMuchMore(base, head) ? 'more' : failsMuchMore(head, base) ? 'fewer' : 'same' };
+    return { base, head, verdict: failsMuchMore(base, head) ? 'slower' : failsMuchMore(head, base) ? 'faster' : 'same' };
   // A result without samples may have had costly requests too, so both sides then have only their medians.
   const hasSamples = [...earlier, ...later].every(({ samples }) => samples !== undefined);
   const before = hasSamples ? earlier.flatMap(listValues) : [base];
@@ -44,33 +44,35 @@ export function compareRecorded(
   const { change } = compareSamples({ before, after }, limitFor);
   if (change?.risen !== undefined && (change.isCertain || change.head > limitFor(largestOf(before)))) {
     const reason = `${describeRisen(change.risen, after.length)}${change.isCertain ? '' : `, and in none of ${before.length} before`}`;
-    return { base: change.base, head: change.head, verdict: 'more', reason };
+    return { base: change.base, head: change.head, verdict: 'slower', reason };
   }
   // The median of a count with two usual values, as behind a cache, jumps by chance.
   const overlaps = quantileOf(after, 0) <= largestOf(before) && quantileOf(before, 0) <= largestOf(after);
   const highest = findDirection({ base: largestOf(before), head: largestOf(after) }, limitFor);
   if (change?.isCertain !== true && overlaps && highest === 'same') return { base, head, verdict: 'same' };
-  const verdict = WORDS[findDirection({ base, head }, limitFor)];
+  const verdict = findDirection({ base, head }, limitFor);
   const noise = quantity === 'statements' || quantity === 'calls' ? CALL_NOISE : Math.max(CALL_NOISE, SIZE_NOISE * base);
-  return { base, head, verdict: verdict === 'same' && Math.abs(head - base) > noise ? 'changed' : verdict };
+  return { base, head, verdict, ...(verdict === 'same' && Math.abs(head - base) > noise && { hasMoved: true }) };
 }
 
 export function listValues({ value, samples }: RecordedCount): number[] {
   return samples === undefined ? [value] : unpackSamples(samples);
 }
 
-export function compareRequestCounts(scenario: string, before: IdentifiedRow, after: IdentifiedRow): RequestComparison[] {
+export function compareRequestCounts(scenario: string, before: IdentifiedRow, after: IdentifiedRow): RecordedCountRow[] {
   const ofHead = countsOfRow(after);
-  return [...countsOfRow(before)].flatMap(([quantity, earlier]): RequestComparison[] => {
+  return [...countsOfRow(before)].flatMap(([quantity, earlier]): RecordedCountRow[] => {
     const later = ofHead.get(quantity);
     if (later === undefined) return [];
     const change = compareRecorded(quantity, [earlier], [later]);
     const { base, head, verdict, reason } = change;
     if (base + head === 0 && quantity !== 'failures') return [];
+    const row = { type: 'recorded count', experiment: scenario, ...nameRow(after), figure: quantity, ...change } as const;
+    const hasChanged = verdict !== 'same' || change.hasMoved === true;
     const causes =
-      quantity === 'failures' || verdict === 'same' || before.route === undefined || after.route === undefined
+      quantity === 'failures' || !hasChanged || before.route === undefined || after.route === undefined
         ? []
         : findCountCauses(before.route, after.route, quantity, Math.sign(head - base), reason === undefined ? 'median' : 'max');
-    return [{ scenario, ...nameRow(after), quantity, ...change, ...(causes.length > 0 && { causes }) }];
+    return [{ ...row, unit: unitOfQuantity(quantity), ...(causes.length > 0 && { causes }) }];
   });
 }

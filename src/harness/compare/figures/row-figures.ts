@@ -5,6 +5,8 @@ import type { RequestQuantity } from '../../result/documents/comparison.ts';
 import type { StoredSamples } from '../../result/parts/samples.ts';
 import type { Phase, ScenarioResult } from '../../result/schema.ts';
 import { type RequestRow, requestRows } from './request-rows.ts';
+import type { RequestName } from '../../result/documents/recorded-rows.ts';
+import { showUrlNumber } from '../../result/shown-names.ts';
 
 export const COMPARED_PERCENTILES = ['p50', 'p95', 'p99'] as const;
 
@@ -51,9 +53,23 @@ export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
   });
 }
 
-/** Programs find a row of a comparison by `row`, so the path goes into a field of its own. */
-export function nameRow({ label, labelWithPath }: RequestRow): { row: string; label?: string } {
-  return { row: label, ...(labelWithPath !== undefined && { label: labelWithPath }) };
+export function nameRow(row: RequestRow): RequestName {
+  const { label, labelWithPath } = row;
+  const total = findTotal(row);
+  const shown = showUrlNumber(labelWithPath ?? label);
+  return {
+    part: total === 'method' || shown === 'all' ? `${shown} requests` : shown,
+    // Programs find a row of a comparison by `row`, so the path goes into a field of its own.
+    stored: { row: label, ...(labelWithPath !== undefined && { label: labelWithPath }) },
+    ...(total && { total }),
+  };
+}
+
+function findTotal({ kind, load, name, labelWithPath }: RequestRow): RequestName['total'] {
+  if (kind !== 'request') return 'other';
+  if (name === undefined) return load === undefined ? 'all' : 'other';
+  // Loads that each send one fixed request have a total for each method.
+  return load === undefined && labelWithPath !== undefined ? 'method' : undefined;
 }
 
 export interface RecordedCount {

@@ -7,6 +7,7 @@ import { known } from '../../../runtime/assert.ts';
 import { emptyRun, responseTimes, sample } from '../testing/recordings.ts';
 import { trendsOf } from '../trends/trends.ts';
 import { compareRuns } from './compare.ts';
+import { asJson } from '../testing/documents.ts';
 
 const [STEADY] = sample().scenarios as [ScenarioResult];
 const CRASH = known(sample().scenarios.flatMap(({ faults }) => faults)[0], 'the sample has a crash');
@@ -37,7 +38,7 @@ test.for<[string, Partial<ScenarioResult>, string[]]>([
   ['a crash without an election', { faults: [{ ...CRASH, electionMs: undefined }] }, []],
 ])('with %s, compare and history join the same figures across links', ([, more, metrics]) => {
   const runs = [record(true, more), record(false, more, 10, 1)] as const;
-  const compared = compareRuns(...runs).measurements.filter(({ verdict }) => verdict !== 'incomparable');
+  const compared = asJson(compareRuns(...runs)).measurements.filter(({ verdict }) => verdict !== 'incomparable');
   expect(compared.map(({ metric }) => metric)).toEqual(metrics);
   const continued = trendsOf(runs, { refused: [] }).series.filter(
     ({ points, quantity }) => points.length === 2 && quantity === undefined,
@@ -60,7 +61,7 @@ test('a slower election is named, but not the batches, which grow with the delay
     faults: [{ ...CRASH, electionMs }],
     nodeFigures: [{ name: 'entries per append', unit: 'count', better: 'higher', value }],
   });
-  const { cluster } = compareRuns(record(true, withCluster(400, 5)), record(false, withCluster(4_000, 1)));
+  const { cluster } = asJson(compareRuns(record(true, withCluster(400, 5)), record(false, withCluster(4_000, 1))));
   expect(cluster).toMatchObject([{ name: 'new leader after crash 1', verdict: 'worse' }]);
 });
 
@@ -89,7 +90,7 @@ test.for<[ScenarioResult['configuration'], Partial<ScenarioResult>, string]>([
   [{}, {}, 'BASE again with run --read-calls off'],
   [{}, { linkUse: { used: true, keptFor: 'network' } }, 'both again in the same way'],
 ])('the remedy for a HEAD with %j and a BASE with %j', ([configuration, ofBase, remedy]) => {
-  const { measurements } = compareRuns(record(true, ofBase), record(false, { configuration }));
+  const { measurements } = asJson(compareRuns(record(true, ofBase), record(false, { configuration })));
   expect(measurements[0]?.reason?.split('; record ')[1]).toBe(remedy);
 });
 

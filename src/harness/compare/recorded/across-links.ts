@@ -2,8 +2,8 @@
 // time to each call, and take CPU time from the system. They do not change its timers, its responses or the rate of its load.
 
 import { z } from 'zod';
-import type { Measurement } from '../../result/documents/comparison.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
 export type LinkedSide = 'BASE' | 'HEAD';
 
@@ -43,6 +43,6 @@ export function explainLinkedSide(linked: LinkedSide, base: ScenarioResult, head
 }
 
 /** Whether the run without links is clearly the slower one. The true difference is then even larger. */
-export function isDespiteLinks({ verdict }: Measurement, linked: LinkedSide): boolean {
+export function isDespiteLinks({ verdict }: RecordedTimeRow, linked: LinkedSide): boolean {
   return verdict === (linked === 'BASE' ? 'slower' : 'faster');
 }

@@ -2,7 +2,6 @@
 // them, so they are compared even if late or failed requests have spoiled the response times.
 
 import { medianOf } from '../../../runtime/median.ts';
-import type { ClusterComparison } from '../../result/documents/comparison.ts';
 import { isFaultFigure, nameAccount } from '../../result/parts/costs.ts';
 import type { NodeFigure } from '../../result/parts/node-figures.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -11,6 +10,7 @@ import { judgeRecordedCost } from '../figures/cost-rule.ts';
 import { findLinkedSide } from './configurations.ts';
 import { describeDifferences } from './describe-differences.ts';
 import { CLEARLY } from './judge.ts';
+import type { RecordedCostRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
 
 /** A figure has moved if it changed by this factor and by this difference. */
 interface MoveLimit {
@@ -29,19 +29,20 @@ const LIMITS = {
 const MAX_WAIT_DIFFERENCE = 0.2;
 
 /** Empty if the runs had different loads, because batches grow with the rate. They also grow with the delay of links. */
-export function compareClusterFigures(base: ScenarioResult, head: ScenarioResult): ClusterComparison[] {
+export function compareClusterFigures(base: ScenarioResult, head: ScenarioResult): RecordedCostRow[] {
   if (describeDifferences(base, head) !== undefined) return [];
   const hasSameLinks = findLinkedSide(base, head) === undefined;
   const crowding = describeCrowding(base, head);
   const ofLoad = describeUnevenLoad(base, head);
   const ofHead = listFigures(head, hasSameLinks);
-  const named = listFigures(base, hasSameLinks).flatMap(({ value, limit, ...figure }) => {
-    const after = ofHead.find(({ name }) => name === figure.name)?.value;
+  const named = listFigures(base, hasSameLinks).flatMap(({ value, limit, name, ...figure }): RecordedCostRow[] => {
+    const after = ofHead.find((each) => each.name === name)?.value;
     if (after === undefined) return [];
     const verdict = judgeMove(value, after, figure.better, limit);
     const doubt = figure.unit === 'count' ? (crowding ?? ofLoad) : crowding;
-    const isDoubtful = doubt !== undefined && verdict !== 'no clear change';
-    return { scenario: head.name, ...figure, base: value, head: after, verdict, ...(isDoubtful && { doubt }) };
+    const isDoubtful = doubt !== undefined && verdict !== 'same';
+    const label = { type: 'recorded cost', experiment: head.name, figure: name } as const;
+    return [{ ...label, ...figure, base: value, head: after, verdict, ...(isDoubtful && { reason: doubt }) }];
   });
   return [...compareCosts(base, head, { crowding, ofLoad }), ...named];
 }
@@ -51,26 +52,27 @@ function compareCosts(
   base: ScenarioResult,
   head: ScenarioResult,
   { crowding, ofLoad }: Readonly<Record<'crowding' | 'ofLoad', string | undefined>>,
-): ClusterComparison[] {
+): RecordedCostRow[] {
   if (base.costs?.isCluster !== true || head.costs?.isCluster !== true) return [];
-  return pairCosts(base.costs.accounts, head.costs.accounts).rows.flatMap((row): ClusterComparison[] => {
+  return pairCosts(base.costs.accounts, head.costs.accounts).rows.flatMap((row): RecordedCostRow[] => {
     const { kind, figure, name, unit } = row;
-    const change = judgeRecordedCost(row, row.base.value, row.head.value);
-    if (change === 'small' && (figure === 'counter' || row.base.value + row.head.value === 0)) return [];
+    const verdict = judgeRecordedCost(row, row.base.value, row.head.value);
+    if (verdict === 'same' && (figure === 'counter' || row.base.value + row.head.value === 0)) return [];
     const hasBatches = kind === 'load' || (kind === 'fault' && (figure === 'counter' || !isFaultFigure(figure)));
     const doubt = hasBatches ? (crowding ?? ofLoad) : unit === 'ms' ? crowding : undefined;
     return [
       {
-        scenario: head.name,
-        account: nameAccount({ name: row.account, through: row.through }),
-        name,
+        type: 'recorded cost',
+        experiment: head.name,
+        part: nameAccount({ name: row.account, through: row.through }),
+        figure: name,
         unit,
         better: 'lower',
         ...(figure === 'counter' && { isOwnCounter: true }),
         base: row.base.value,
         head: row.head.value,
-        verdict: change === 'small' ? 'no clear change' : change,
-        ...(doubt !== undefined && change !== 'small' && { doubt }),
+        verdict,
+        ...(doubt !== undefined && verdict !== 'same' && { reason: doubt }),
       },
     ];
   });
@@ -94,11 +96,11 @@ function listFigures(
   return [...nodeFigures.map((each) => ({ ...each, limit: LIMITS[each.unit] })), ...elections];
 }
 
-function judgeMove(base: number, head: number, better: NodeFigure['better'], limit: MoveLimit): ClusterComparison['verdict'] {
+function judgeMove(base: number, head: number, better: NodeFigure['better'], limit: MoveLimit): RecordedVerdict {
   const low = Math.min(base, head);
   const high = Math.max(base, head);
-  if (high < limit.factor * low || high - low < limit.difference) return 'no clear change';
-  return head === (better === 'lower' ? low : high) ? 'better' : 'worse';
+  if (high < limit.factor * low || high - low < limit.difference) return 'same';
+  return head === (better === 'lower' ? low : high) ? 'faster' : 'slower';
 }
 
 function describeCrowding(base: ScenarioResult, head: ScenarioResult): string | undefined {

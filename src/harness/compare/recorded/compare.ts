@@ -2,12 +2,7 @@
 
 import { formatPercent } from '../../../runtime/numbers.ts';
 import { findCrowding, findSurveyCrowding } from '../../observe/findings/usage.ts';
-import {
-  COMPARISON_VERSION,
-  type Comparison,
-  type CorrectnessComparison,
-  type Measurement,
-} from '../../result/documents/comparison.ts';
+import { COMPARISON_VERSION, type Comparison, type CorrectnessComparison } from '../../result/documents/comparison.ts';
 import type { Question } from '../../result/parts/questions.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import {
@@ -48,6 +43,7 @@ import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
 import { alignUrls } from './align-urls.ts';
 import { alignRoutes } from './align-routes.ts';
+import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
 export function describeNoise(factor: number): string {
   return `Slower times do not fail this command. These runs were recorded separately, so differences below a factor of ${factor} may be noise. To decide them, use the gate.`;
@@ -128,7 +124,7 @@ function chooseFactor(base: Run, head: Run): number {
 function judgeBenchmark(
   both: readonly [FromRun<Microbenchmark>, FromRun<Microbenchmark>],
   drift: Comparison['drift'],
-): Measurement[] {
+): RecordedTimeRow[] {
   const [base, head] = both;
   const machine = machineRatio(base.run, head.run);
   const speed: MachineSpeed | undefined =

@@ -2,7 +2,7 @@
 // Both sides contribute questions, so a check or a count that HEAD lost stays open.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { type Comparison, type CountComparison, type Measurement, perOperation } from '../../result/documents/comparison.ts';
+import { type Comparison, type CountComparison, perOperation } from '../../result/documents/comparison.ts';
 import type { PlannedQuestion, Question } from '../../result/parts/questions.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import { judgeQuestions } from '../../verdict/questions.ts';
@@ -10,6 +10,7 @@ import { type ComparedSide, isViolated, type Paired } from './choose-results.ts'
 import { compareCounts, compareInstructions, describeCounter, listCounts } from './microbenchmarks.ts';
 import { listSelection } from './scope.ts';
 import { showVerdict } from '../../result/shown-verdict.ts';
+import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
 export const COUNT_TOPIC = 'deterministic count';
 export const UNCHECKED_TOPIC = 'unchecked scenario';
@@ -40,8 +41,8 @@ export function concludeComparison(figures: Omit<Comparison, 'exit'>, answers: r
   return { ...figures, questions, exit: { code, reasons } };
 }
 
-export function isCompared({ verdict, base, head }: Measurement): boolean {
-  return verdict !== 'incomparable' && base !== undefined && head !== undefined;
+export function isCompared({ isIncomparable, base, head }: RecordedTimeRow): boolean {
+  return isIncomparable !== true && base !== undefined && head !== undefined;
 }
 
 function explainNoFigures(answers: readonly Question[]): { reason: string; remedy: string } {

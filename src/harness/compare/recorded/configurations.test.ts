@@ -4,6 +4,7 @@ import { compareRuns } from './compare.ts';
 import { emptyRun, sample } from '../testing/recordings.ts';
 import { comparisonBlocks } from '../../report/text/blocks/comparison.ts';
 import { trendsOf } from '../trends/trends.ts';
+import { asJson } from '../testing/documents.ts';
 
 function composed(id: string, more: Partial<ScenarioResult>): Run {
   const [steady] = sample().scenarios as [ScenarioResult];
@@ -15,10 +16,10 @@ const LINKED = composed('linked', { linkUse: { used: true } });
 const DIRECT = composed('direct', { linkUse: { used: false }, configuration: { readCalls: false } });
 
 test('compare tells set-ups apart by their links, and not by their flags', () => {
-  expect(compareRuns(OLDER, LINKED).measurements).toMatchObject([
+  expect(asJson(compareRuns(OLDER, LINKED)).measurements).toMatchObject([
     { verdict: 'incomparable', reason: expect.stringContaining("only the times of HEAD went through Windtunnel's proxies") },
   ]);
-  expect(compareRuns(OLDER, DIRECT).measurements).toMatchObject([{ verdict: 'inconclusive' }]);
+  expect(asJson(compareRuns(OLDER, DIRECT)).measurements).toMatchObject([{ verdict: 'inconclusive' }]);
 });
 
 test('a commit contributes the run that has the set-up of the other side', () => {
@@ -46,7 +47,7 @@ test.each([
   ['only HEAD has the load on GET /c', withUrls({}, {}, {}, ['/a', '/b', '/c'])],
   ['only HEAD has the load on GET /c; only BASE has the load on GET /b', withUrls({}, {}, {}, ['/a', '/c'])],
 ])('a difference reads: %s', (words, head) => {
-  expect(compareRuns(withUrls(), head).measurements[0]?.reason).toBe(`another configuration: ${words}`);
+  expect(asJson(compareRuns(withUrls(), head)).measurements[0]?.reason).toBe(`another configuration: ${words}`);
 });
 
 test('URLs are paired by their routes, whatever their order', () => {
@@ -56,7 +57,7 @@ test('URLs are paired by their routes, whatever their order', () => {
     Object.assign(run.scenarios[0], { requests: urls.map(counted), statistics: [] });
     return run;
   };
-  const { requests, exit } = compareRuns(record(['/a', '/b']), record(['/b', '/a']));
+  const { requests, exit } = asJson(compareRuns(record(['/a', '/b']), record(['/b', '/a'])));
   expect(requests.map(({ label, base, head }) => [label, base, head])).toEqual([
     ['GET /a', 0, 0],
     ['GET /b', 100, 100],
@@ -66,8 +67,8 @@ test('URLs are paired by their routes, whatever their order', () => {
 
 test('a survey is named, and not the settings that follow from it', () => {
   const survey = withUrls({ durationMs: 4_000 }, {}, { passes: 'survey' });
-  expect(compareRuns(withUrls(), survey).measurements[0]?.reason).toMatch(/^HEAD has only a survey.*--passes both$/);
-  expect(compareRuns(survey, withUrls()).measurements[0]?.reason).toMatch(/^BASE has only a survey/);
+  expect(asJson(compareRuns(withUrls(), survey)).measurements[0]?.reason).toMatch(/^HEAD has only a survey.*--passes both$/);
+  expect(asJson(compareRuns(survey, withUrls())).measurements[0]?.reason).toMatch(/^BASE has only a survey/);
 });
 
 const SLOW = withUrls({ rate: 0.5, startTimeMs: 500 }, {}, { operationTimeoutMs: 10_000 });

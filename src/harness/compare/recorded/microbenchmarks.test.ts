@@ -6,6 +6,7 @@ import { sampleSized } from '../../result/testing/sample-sized.ts';
 import { emptyRun, recorded } from '../testing/recordings.ts';
 import { trendsOf } from '../trends/trends.ts';
 import { compareRuns } from './compare.ts';
+import { asJson } from '../testing/documents.ts';
 
 const runOf = (benchmark: Microbenchmark, id = 'a'): Run => emptyRun({ id, microbenchmarks: [benchmark] });
 const timed = (more: Partial<Microbenchmark>): Run => runOf(recorded(new Random(1), 's/a', 1_000, more));
@@ -15,7 +16,7 @@ function sized(changes: Partial<SizedResult>, id?: string): Run {
 }
 
 function compare(base: Run, head: Run): string[] {
-  return compareRuns(base, head).measurements.map(({ metric, verdict }) => `${metric}: ${verdict}`);
+  return asJson(compareRuns(base, head)).measurements.map(({ metric, verdict }) => `${metric}: ${verdict}`);
 }
 
 test('quiet times are compared with each other, and never with the median of an older result', () => {

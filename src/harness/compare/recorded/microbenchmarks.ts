@@ -1,34 +1,39 @@
 import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
 import { medianOf as medianOfAll } from '../../../runtime/median.ts';
-import type { Allocation, CountComparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
+import type { Allocation, CountComparison, Quantity } from '../../result/documents/comparison.ts';
 import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
 import { findSizedRatio, listSizedFigures, withoutNoise } from '../../result/parts/sized-benchmarks.ts';
 import type { Environment, Microbenchmark } from '../../result/schema.ts';
 import { countingFingerprintOf } from './environments.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
-import { CLOSELY, relate } from './judge.ts';
+import { CLOSELY, type Compared, relate } from './judge.ts';
+import type { RecordedTimeRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
 
 type Pair = readonly [base: Microbenchmark, head: Microbenchmark];
 
 type Counted = Pick<Microbenchmark, 'id' | 'counts'>;
 
-export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
+export function compareMicrobenchmark([base, head]: Pair): RecordedTimeRow[] {
   if (isCountOnly(base) || isCountOnly(head)) return [];
   if (base.sized !== undefined || head.sized !== undefined) return [];
-  const common = { kind: 'microbenchmark', name: base.id, unit: 'ns', better: 'lower' } as const;
-  const median = { ...common, metric: 'median', ...sides(medianOf(base), medianOf(head)) };
+  const name = (metric: string) => ({ ...nameBenchmarkFigure(base.id, metric), unit: 'ns' as const });
+  const median = { ...name('median'), ...sides(medianOf(base), medianOf(head)) };
   const quiet =
     base.quietTimes !== undefined && head.quietTimes !== undefined
-      ? [{ ...common, metric: 'quiet time', base: describeQuietTime(base.quietTimes), head: describeQuietTime(head.quietTimes) }]
+      ? [{ ...name('quiet time'), base: describeQuietTime(base.quietTimes), head: describeQuietTime(head.quietTimes) }]
       : [];
   const failure = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD');
   const [baseP99, headP99] = [p99Of(base), p99Of(head)];
-  const p99 = { ...common, metric: 'p99', ...sides(baseP99, headP99) };
+  const p99 = { ...name('p99'), ...sides(baseP99, headP99) };
   // Compare p99 only if both results have one. Most benchmarks have too few samples for it.
   return [median, ...quiet, ...(baseP99 !== undefined && headP99 !== undefined ? [p99] : [])].map((each) =>
     relate(each, failure),
   );
+}
+
+export function nameBenchmarkFigure(benchmark: string, metric: string): Omit<Compared, 'unit'> {
+  return { kind: 'microbenchmark', experiment: benchmark, metric, figure: metric === 'median' ? '' : metric, better: 'lower' };
 }
 
 export function sides(base: Quantity | undefined, head: Quantity | undefined): { base?: Quantity; head?: Quantity } {
@@ -46,23 +51,23 @@ function describeQuietTime(quietTimes: readonly number[]): Quantity {
  * Compares the figures of a sized benchmark. Each has one value, so only a large factor gives a verdict. The machine's speed is
  * left out of account, because it does not move a growth or a leak.
  */
-export function compareSized([base, head]: Pair, clearly: number): Measurement[] {
+export function compareSized([base, head]: Pair, clearly: number): RecordedTimeRow[] {
   if (base.sized === undefined && head.sized === undefined) return [];
-  const common = { kind: 'microbenchmark', name: base.id, better: 'lower' } as const;
   if (base.sized === undefined || head.sized === undefined) {
     const reason = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD') ?? 'only one result has its sizes';
-    return [relate({ ...common, metric: 'CPU time', unit: 'ns' }, reason)];
+    return [relate({ ...nameBenchmarkFigure(base.id, 'CPU time'), unit: 'ns' }, reason)];
   }
   const isAlike = isDeepStrictEqual(base.sized.sizes, head.sized.sizes);
   const ofHead = listSizedFigures(head.sized);
-  return listSizedFigures(base.sized).flatMap((before, at): Measurement | [] => {
+  return listSizedFigures(base.sized).flatMap((before, at): RecordedTimeRow | [] => {
     const after = known(ofHead[at], 'both have all figures');
     const values = { base: { value: withoutNoise(before) }, head: { value: withoutNoise(after) } };
     if (values.base.value + values.head.value === 0) return [];
-    const compared = { ...common, metric: before.name, unit: before.unit, ...values };
+    const compared = { ...nameBenchmarkFigure(base.id, before.name), unit: before.unit, ...values };
     if (!isAlike) return relate(compared, 'its sizes differ');
     const ratio = findSizedRatio(before, after);
     return {
+      type: 'recorded time',
       ...compared,
       ...(values.base.value * values.head.value > 0 && { ratio: after.value / before.value }),
       verdict: judgeRatio(ratio, clearly),
@@ -70,10 +75,10 @@ export function compareSized([base, head]: Pair, clearly: number): Measurement[]
   });
 }
 
-function judgeRatio(ratio: number, clearly: number): Measurement['verdict'] {
+function judgeRatio(ratio: number, clearly: number): RecordedVerdict {
   if (ratio > clearly) return 'slower';
   if (ratio < 1 / clearly) return 'faster';
-  return Math.max(ratio, 1 / ratio) < CLOSELY ? 'same' : 'inconclusive';
+  return Math.max(ratio, 1 / ratio) < CLOSELY ? 'same' : 'undecided';
 }
 
 function medianOf({ nanoseconds }: Microbenchmark): Quantity | undefined {

@@ -4,11 +4,13 @@
 import type { Figure } from '../../benchmarks/formats/figures.ts';
 import { makeCommonNames } from '../../benchmarks/formats/names.ts';
 import type { Recording } from '../../benchmarks/formats/recording.ts';
-import { COMPARISON_VERSION, type Comparison, type Measurement, type Quantity } from '../../result/documents/comparison.ts';
+import { COMPARISON_VERSION, type Comparison, type Quantity } from '../../result/documents/comparison.ts';
 import { byName, splitPairs } from './choose-results.ts';
 import { describeNoise } from './compare.ts';
 import { askAboutFiltered, askAboutTimes, concludeComparison } from './comparison-questions.ts';
 import { CLEARLY_WITHOUT_YARDSTICK, judge, relate } from './judge.ts';
+import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
+import { nameBenchmarkFigure } from './microbenchmarks.ts';
 
 export function compareRecordings(base: Recording, head: Recording, filter = ''): Comparison {
   const rename = makeCommonNames([...base.figures, ...head.figures]);
@@ -39,24 +41,16 @@ export function compareRecordings(base: Recording, head: Recording, filter = '')
   return concludeComparison(figures, questions);
 }
 
-function measurementOf([base, head]: readonly [Figure, Figure]): Measurement[] {
-  const { benchmark: name, label, unit, better } = head;
+function measurementOf([base, head]: readonly [Figure, Figure]): RecordedTimeRow[] {
+  const { benchmark, label, unit, better } = head;
   if (unit === 'bytes') return [];
   const sides = { base: quantityOf(base), head: quantityOf(head) };
-  const related = relate({ kind: 'microbenchmark', name, metric: label || 'median', unit, better, ...sides }, undefined);
+  const related = relate({ ...nameBenchmarkFigure(benchmark, label || 'median'), unit, better, ...sides }, undefined);
   return [judge(related, undefined, CLEARLY_WITHOUT_YARDSTICK)];
 }
 
-function unjudged({ id, reason }: Recording['skipped'][number]): Measurement {
-  return {
-    kind: 'microbenchmark',
-    name: id,
-    metric: 'median',
-    unit: 'per operation',
-    better: 'lower',
-    verdict: 'incomparable',
-    reason,
-  };
+function unjudged({ id, reason }: Recording['skipped'][number]): RecordedTimeRow {
+  return relate({ ...nameBenchmarkFigure(id, 'median'), unit: 'per operation' }, reason);
 }
 
 function quantityOf({ value, interval95 }: Figure): Quantity {

@@ -1,6 +1,6 @@
 // Compares one scenario between two results: the rows of its requests, and the figures that have a single value per run.
 
-import type { Comparison, Measurement, Quantity, RequestComparison } from '../../result/documents/comparison.ts';
+import type { Comparison, Quantity } from '../../result/documents/comparison.ts';
 import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
 import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { Question } from '../../result/parts/questions.ts';
@@ -16,6 +16,7 @@ import { mergeTimes } from '../../result/statistics/merge-times.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 import { alignRoutes } from './align-routes.ts';
 import { askAboutRequests } from './request-questions.ts';
+import type { RecordedCountRow, RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
 export const SUCCESSES = 'successes';
 
@@ -29,8 +30,8 @@ export interface SingleFigure {
 }
 
 export interface ScenarioComparison {
-  readonly measurements: readonly Measurement[];
-  readonly requests: readonly RequestComparison[];
+  readonly measurements: readonly RecordedTimeRow[];
+  readonly requests: readonly RecordedCountRow[];
   /** Whether the failures and counts of `requests` have held. */
   readonly questions: readonly Question[];
   /** Whether calls changed, and a request that may have made them has no count of its own in both results. */
@@ -62,7 +63,7 @@ export function compareScenario(
   const requests = rows.flatMap(({ counts }) => counts);
   const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
   const linked = findLinkedSide(base, head);
-  const judgeOne = (each: Compared, why: string | undefined, dependsOnLinks = true): Measurement => {
+  const judgeOne = (each: Compared, why: string | undefined, dependsOnLinks = true): RecordedTimeRow => {
     const judged = judge(relate(each, why), machineFor(each), clearly);
     if (why !== undefined || linked === undefined || !dependsOnLinks || isDespiteLinks(judged, linked)) return judged;
     return judge(relate(each, explainLinkedSide(linked, base, head)), machineFor(each), clearly);
@@ -100,10 +101,10 @@ export function compareScenario(
 }
 
 /** A request that fails quickly shortens its iteration, and a slow one that times out leaves only the fast ones to be timed. */
-function doubtImprovement(measurement: Measurement, counts: readonly RequestComparison[]): Measurement {
-  const failsMore = counts.some(({ quantity, verdict }) => quantity === 'failures' && verdict === 'more');
+function doubtImprovement(measurement: RecordedTimeRow, counts: readonly RecordedCountRow[]): RecordedTimeRow {
+  const failsMore = counts.some(({ figure, verdict }) => figure === 'failures' && verdict === 'slower');
   if (measurement.verdict !== 'faster' || !failsMore) return measurement;
-  return { ...measurement, verdict: 'inconclusive', reason: 'many more requests fail in HEAD' };
+  return { ...measurement, verdict: 'undecided', reason: 'many more requests fail in HEAD' };
 }
 
 /** Whether any load starts operations at a configured rate, which does not depend on the machine's speed. */
@@ -181,7 +182,8 @@ function responseTimes(name: string, base: IdentifiedRow, head: IdentifiedRow): 
   return COMPARED_PERCENTILES.flatMap((word, at): Compared[] => {
     const both = sides(before[at], after[at]);
     if (both.base === undefined && both.head === undefined) return [];
-    return [{ kind: 'scenario', name, metric: `${head.id} ${word}`, ...nameRow(head), unit: 'ms', better: 'lower', ...both }];
+    const label = { experiment: name, ...nameRow(head), figure: word, metric: `${head.id} ${word}` };
+    return [{ kind: 'scenario', ...label, unit: 'ms', better: 'lower', ...both }];
   });
 }
 
@@ -206,8 +208,9 @@ function pairSingles(base: ScenarioResult, head: ScenarioResult): { compared: Co
     const after = ofHead[at];
     if (value === undefined || after?.value === undefined) return [];
     const better = unit === 'ms' ? 'lower' : 'higher';
+    const label = { experiment: base.name, figure: metric, metric };
     return {
-      compared: { kind: 'scenario', name: base.name, metric, unit, better, base: { value }, head: { value: after.value } },
+      compared: { kind: 'scenario', ...label, unit, better, base: { value }, head: { value: after.value } },
       dependsOnLinks: dependsOnLinks || after.dependsOnLinks,
     };
   });

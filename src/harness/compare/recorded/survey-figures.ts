@@ -2,11 +2,12 @@
 
 import { routeKey } from '../../observe/calls/call.ts';
 import { findSurveyCrowding } from '../../observe/findings/usage.ts';
-import type { Quantity, SurveyComparison } from '../../result/documents/comparison.ts';
+import type { Quantity } from '../../result/documents/comparison.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { judge, type MachineSpeed, relate } from './judge.ts';
 import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
+import type { RecordedVerdict, SurveyRow } from '../../result/documents/recorded-rows.ts';
 
 /** A few cold requests do not resolve smaller times. */
 const NOISE_MS = 2;
@@ -23,7 +24,7 @@ export function compareSurveys(
   head: ScenarioResult,
   machine: MachineSpeed | undefined,
   clearly: number,
-): SurveyComparison[] {
+): SurveyRow[] {
   const ofBase = new Map(base.survey?.routes.map((route) => [routeKey(route), route]));
   return (head.survey?.routes ?? []).flatMap((route) => {
     const former = ofBase.get(routeKey(route));
@@ -33,20 +34,19 @@ export function compareSurveys(
     // The only requests that a test suite sends to a route may have been cold.
     if (Math.min(former.sent, route.sent) < MIN_REQUESTS) return [];
     const before = listTimes(former.figures);
-    return [...listTimes(route.figures)].flatMap(([figure, after]): SurveyComparison[] => {
+    return [...listTimes(route.figures)].flatMap(([figure, after]): SurveyRow[] => {
       const earlier = before.get(figure);
       if (earlier === undefined) return [];
       const judged = judgeTime(earlier, after, machine, clearly);
-      const verdict = figure === TIME_ALONE && mayBeCrowding(judged, base, head) ? 'inconclusive' : judged;
-      return [
-        { scenario: head.name, load: route.load, row: route.name, figure, base: earlier.median, head: after.median, verdict },
-      ];
+      const verdict = figure === TIME_ALONE && mayBeCrowding(judged, base, head) ? 'undecided' : judged;
+      const label = { experiment: head.name, load: route.load, part: route.name, figure };
+      return [{ type: 'survey', ...label, unit: 'ms', base: earlier.median, head: after.median, verdict }];
     });
   });
 }
 
 /** Whether other programs crowded the slower run. Its requests then waited for a core, which the yardstick does not show. */
-function mayBeCrowding(verdict: SurveyComparison['verdict'], base: ScenarioResult, head: ScenarioResult): boolean {
+function mayBeCrowding(verdict: RecordedVerdict, base: ScenarioResult, head: ScenarioResult): boolean {
   if (verdict === 'slower') return findSurveyCrowding(head) !== undefined;
   return verdict === 'faster' && findSurveyCrowding(base) !== undefined;
 }
@@ -60,17 +60,12 @@ function listTimes({ timeMs, cpuMs = {}, computing = [] }: RouteFigures): Map<st
 }
 
 /** Noise only adds to a time, so the true value lies between the lowest and the median. */
-function judgeTime(
-  base: AloneTime,
-  head: AloneTime,
-  machine: MachineSpeed | undefined,
-  clearly: number,
-): SurveyComparison['verdict'] {
+function judgeTime(base: AloneTime, head: AloneTime, machine: MachineSpeed | undefined, clearly: number): RecordedVerdict {
   if (Math.abs(head.median - base.median) < NOISE_MS) return 'same';
   const toQuantity = ({ min, median }: AloneTime): Quantity => {
     const value = Math.max(NOISE_MS, median);
     return { value, interval95: [Math.max(NOISE_MS, min), value] };
   };
-  const compared = { kind: 'scenario', name: '', metric: '', unit: 'ms', better: 'lower' } as const;
+  const compared = { kind: 'scenario', experiment: '', figure: '', metric: '', unit: 'ms', better: 'lower' } as const;
   return judge(relate({ ...compared, base: toQuantity(base), head: toQuantity(head) }, undefined), machine, clearly).verdict;
 }

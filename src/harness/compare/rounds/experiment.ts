@@ -4,10 +4,10 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { HUGE, type Leap } from './gate-rule.ts';
-import type { ComparedRow, RowLabel, TimedRow } from '../../result/documents/rows.ts';
+import type { GateRow, RowLabel, TimedRow } from '../../result/documents/rows.ts';
 
 export interface Experiment {
-  readonly kind: ComparedRow['kind'];
+  readonly kind: GateRow['kind'];
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
   /** A round may append metrics, such as those of a request that it has seen for the first time. */

@@ -4,6 +4,7 @@ import { medianOf } from '../../../runtime/median.ts';
 import type { Trend, Trends } from '../../result/documents/trends.ts';
 import { judgeRecordedCost } from '../figures/cost-rule.ts';
 import { compareRecorded, type RecordedChange } from '../figures/request-counts.ts';
+import type { RecordedVerdict } from '../../result/documents/recorded-rows.ts';
 
 /** Smaller steps of measured values do not count, because among many series some always show one by chance. */
 const MIN_WORSENING = 1.1;
@@ -16,22 +17,22 @@ export function findRegressions(
   return series.flatMap((trend, index) =>
     (trend.changes ?? []).flatMap(({ at }, change) => {
       const commit = trend.points[at]?.commit;
-      return judgeStep(trend, change) === 'worse' && commit !== undefined && isRecent(commit) ? [{ series: index, change }] : [];
+      return judgeStep(trend, change) === 'slower' && commit !== undefined && isRecent(commit) ? [{ series: index, change }] : [];
     }),
   );
 }
 
 /** @param change an index into the changes of the series */
-export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 'small' {
+export function judgeStep(trend: Trend, change: number): RecordedVerdict {
   const { better, unit, tolerance = 0 } = trend;
   if (trend.cost !== undefined) return judgeRecordedCost(trend.cost, ...levelsAround(trend, change));
   const counted = compareStep(trend, change);
-  if (counted?.verdict === 'more') return 'worse';
-  if (counted !== undefined) return counted.verdict === 'fewer' ? 'better' : 'small';
+  if (counted !== undefined) return counted.verdict;
   const ratio = trend.changes?.[change]?.ratio ?? 1;
   const worsening = better === 'lower' ? ratio : 1 / ratio;
   const limit = unit === 'per operation' ? 1 + tolerance : MIN_WORSENING;
-  return worsening > limit ? 'worse' : worsening < 1 / limit ? 'better' : 'small';
+  if (worsening > limit) return 'slower';
+  return worsening < 1 / limit ? 'faster' : 'same';
 }
 
 /** Compares the requests before and after a change, as far as the neighbouring changes. Undefined unless the series counts them. */

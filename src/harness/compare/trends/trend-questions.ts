@@ -101,7 +101,7 @@ function findUnplacedChange(
   const { changes = [], points, branch } = trend;
   if (branch !== undefined) return undefined;
   const lastOld = points.findLastIndex(({ commit = '' }) => hashes.has(commit) && !isRecent(commit));
-  const found = changes.find(({ at }, change) => at > lastOld && judgeStep(trend, change) === 'worse');
+  const found = changes.find(({ at }, change) => at > lastOld && judgeStep(trend, change) === 'slower');
   return found && `got worse at ${points[found.at]?.id}, whose commit git does not know: run history in a full clone`;
 }
 

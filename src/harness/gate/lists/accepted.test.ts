@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { renderGateMarkdown } from '../../report/formats/gate-markdown.ts';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { type Gate, gateSchema } from '../../result/documents/gate.ts';
-import type { Acceptance, ComparedRow, TimedRow } from '../../result/documents/rows.ts';
+import type { Acceptance, GateRow, TimedRow } from '../../result/documents/rows.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, readAccepted } from './accepted.ts';
 import { concludeGate } from '../gate-verdict.ts';
@@ -56,7 +56,7 @@ describe('the file', () => {
 });
 
 describe('a slowdown is accepted', () => {
-  const wordOf = (subject: ComparedRow, ratio = ENTRY.ratio) => accept(subject, [{ ...ENTRY, ratio }]).verdict;
+  const wordOf = (subject: GateRow, ratio = ENTRY.ratio) => accept(subject, [{ ...ENTRY, ratio }]).verdict;
 
   test('up to its ratio, and the acceptance is told', () => {
     expect(accept(slower(1.15, [1.1, 1.2]), [ENTRY])).toMatchObject({ verdict: 'accepted', acceptance: ENTRY });
@@ -80,7 +80,7 @@ describe('a slowdown is accepted', () => {
   });
 });
 
-function gateOf(subjects: ComparedRow[], more: Partial<Gate> = {}, strict = false): Gate {
+function gateOf(subjects: GateRow[], more: Partial<Gate> = {}, strict = false): Gate {
   const gate: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
     schemaVersion: 3,
@@ -109,7 +109,7 @@ function gateOf(subjects: ComparedRow[], more: Partial<Gate> = {}, strict = fals
 describe('the exit code', () => {
   const same = slower(1, [0.99, 1.01], { verdict: 'same' });
   const unsure = slower(1.04, [0.9, 1.2], { verdict: 'undecided', reason: 'fewer than 10 rounds' });
-  const harmless: ComparedRow = { ...unsure, harmless: true };
+  const harmless: GateRow = { ...unsure, harmless: true };
   const broken = (side: 'base' | 'head') => ({ broken: [{ side, file: 'bench/x.ts', error: 'bench/x.ts cannot be loaded' }] });
   const more = {
     benchmark: 'a/b',

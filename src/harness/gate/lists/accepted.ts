@@ -10,7 +10,7 @@ import { ResultError } from '../../result/storage/error.ts';
 import {
   type Acceptance,
   acceptanceSchema,
-  type ComparedRow,
+  type GateRow,
   findRatioToAccept,
   isMeasured,
   type MeasuredRow,
@@ -53,7 +53,7 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
  * (0.5 % for instruction counts), because no two runs agree exactly. The confidence interval is ignored; otherwise noisier
  * measurements would pass more easily.
  */
-export function accept<Row extends ComparedRow>(subject: Row, acceptances: readonly Acceptance[]): Row {
+export function accept<Row extends GateRow>(subject: Row, acceptances: readonly Acceptance[]): Row {
   if (!isMeasured(subject) || !hasRisen(subject)) return subject;
   const { better } = subject;
   const measured = findRatioToAccept(subject);

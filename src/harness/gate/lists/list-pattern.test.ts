@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { sampleServiceGate } from '../../report/text/testing/sample-gate.ts';
-import type { ComparedRow } from '../../result/documents/rows.ts';
+import type { GateRow } from '../../result/documents/rows.ts';
 import { concludeGate } from '../gate-verdict.ts';
 import { ScenarioMetrics } from '../subjects/scenarios/scenario-metrics.ts';
 import { accept } from './accepted.ts';
@@ -53,7 +53,7 @@ test.each<[keyof typeof ROUTES, string, boolean]>([
   ['page', 'GET /index.php', false],
 ])("accepted.json excuses a rise and a gap of the %s route as '%s': %s", (route, name, excuses) => {
   const question = { ...ROUTES[route], figure: 'statements' };
-  const subject = { ...(sampleServiceGate().subjects[1] as ComparedRow), id: `${question.name} statements`, question };
+  const subject = { ...(sampleServiceGate().subjects[1] as GateRow), id: `${question.name} statements`, question };
   const { verdict } = accept(subject, [{ benchmark: `${name} queries`, ratio: 99, reason: 'new', commit: '0123456' }]);
   const { exit } = concludeGate(
     { ...sampleServiceGate(), subjects: [] },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sampleGate, sampleServiceGate } from '../../report/text/testing/sample-gate.ts';
-import type { ComparedRow } from '../../result/documents/rows.ts';
+import type { GateRow } from '../../result/documents/rows.ts';
 import { concludeGate } from '../gate-verdict.ts';
 import { accept } from './accepted.ts';
 import { ignoreSmallChanges } from './min-change.ts';
@@ -15,7 +15,7 @@ test.each([
   ['blog GET /orders queries', false],
   ['GET /orders p50', false],
 ])("the lists may name a request's queries as '%s': %s", (benchmark, applies) => {
-  const subject = sampleServiceGate().subjects.find(({ id }) => id.endsWith('orders statements')) as ComparedRow;
+  const subject = sampleServiceGate().subjects.find(({ id }) => id.endsWith('orders statements')) as GateRow;
   expect(accept(subject, [{ benchmark, ratio: 21, reason: 'new', commit: '0123456' }]).verdict === 'accepted').toBe(applies);
   expect(leastChangeFor(subject.id, [{ benchmark, change: '10%' }]) !== undefined).toBe(applies);
 });
@@ -36,7 +36,7 @@ test.each<[number, number, [number, number], [number, number], number, string]>(
   [1, 2.1, [1.1, 3.2], [1.5, 1.7], 94, 'slower'],
   [0.1, 1.07, [1.04, 1.12], [1.04, 1.12], 0, 'nothing got slower by more than 20%'],
 ])('a smallest change of %d judges the ratio %d by its intervals %j and %j', (share, ratio, first, rerun, code, headline) => {
-  const slower = sampleGate().subjects.find(({ id }) => id === 'pricing/total') as ComparedRow;
+  const slower = sampleGate().subjects.find(({ id }) => id === 'pricing/total') as GateRow;
   const rounds = (interval: [number, number]) => ({ ...slower.first, ratio, interval, confidence: 0.95 });
   const subjects = [{ ...slower, first: rounds(first), rerun: rounds(rerun) }];
   const gate = concludeGate(ignoreSmallChanges({ ...sampleServiceGate(), subjects }, share));

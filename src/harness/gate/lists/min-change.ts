@@ -4,7 +4,7 @@ import { formatPercent } from '../../../runtime/numbers.ts';
 import { HARMLESS } from '../../compare/rounds/gate-rule.ts';
 import type { CountComparison } from '../../result/documents/comparison.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { type ComparedRow, type GateRatios, isMeasured } from '../../result/documents/rows.ts';
+import { type GateRow, type GateRatios, isMeasured } from '../../result/documents/rows.ts';
 
 /** An interval of fewer than four rounds rules nothing out. */
 const MIN_CONFIDENCE = 0.85;
@@ -20,7 +20,7 @@ export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'count
 ): Result {
   if (share === undefined) return gate;
   const ignored = { verdict: 'same', reason: `below the --min-change of ${formatPercent(share)}` } as const;
-  const judge = (subject: ComparedRow): ComparedRow => {
+  const judge = (subject: GateRow): GateRow => {
     if (!isMeasured(subject)) return subject;
     const { verdict, measure, better } = subject;
     if (measure === 'failures' || measure === 'plan' || (verdict !== 'slower' && verdict !== 'undecided')) return subject;

@@ -2,7 +2,7 @@
 
 import type { Random } from '../../../runtime/random.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import type { ComparedRow } from '../../result/documents/rows.ts';
+import type { GateRow } from '../../result/documents/rows.ts';
 import type { Question } from '../../result/parts/questions.ts';
 import type { GateOptions } from '../gate-options.ts';
 import type { AcceptedGap } from '../lists/accepted.ts';
@@ -51,22 +51,22 @@ export interface SubjectGroup {
   /** The gate interleaves the rounds of all groups' experiments. */
   readonly experiments: readonly Experiment[];
   /** Subjects that need no measurement. */
-  readonly unaffected?: readonly ComparedRow[];
+  readonly unaffected?: readonly GateRow[];
   /**
    * For the default budget: the assumed time of one round of all experiments, or the measured time of all their rounds. `spentMs`
    * is the part of the budget that `prepare` has used.
    */
   readonly cost: { readonly roundMs?: number; readonly totalMs?: number; readonly spentMs?: number };
   /** Judges what needs no rounds. An experiment that has the id of such a subject is not timed. */
-  count?(budgetMs: number): Promise<ComparedRow[]>;
+  count?(budgetMs: number): Promise<GateRow[]>;
   /** Completes the subjects of `count` with what was too rare then. */
-  countRest?(counted: readonly ComparedRow[], budgetMs: number): Promise<readonly ComparedRow[]>;
+  countRest?(counted: readonly GateRow[], budgetMs: number): Promise<readonly GateRow[]>;
   /** Adds what only this kind knows, before accepted.json applies. Returns the subjects of other kinds unchanged. */
-  annotate?(subject: ComparedRow): ComparedRow;
+  annotate?(subject: GateRow): GateRow;
   /** Checks the suspicions that the rounds have not settled, and returns further subjects. */
-  confirm?(judged: readonly ComparedRow[]): Promise<readonly ComparedRow[]>;
+  confirm?(judged: readonly GateRow[]): Promise<readonly GateRow[]>;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */
-  explain?(subjects: readonly ComparedRow[]): Promise<readonly ComparedRow[]>;
+  explain?(subjects: readonly GateRow[]): Promise<readonly GateRow[]>;
   /** Returns the answers that belong to no subject. */
   answers?(): readonly Question[];
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */

@@ -10,10 +10,10 @@ import type { CodePlace } from '../../result/parts/members.ts';
 /** GitHub shows no more errors for one step. */
 const MAX_ANNOTATIONS = 10;
 
-/** Returns a command for each line of the repository that has gained time or calls in a slower subject. */
+/** Returns a command for each line of the repository that has gained time or calls in a row that got slower. */
 export function renderAnnotations(gate: Gate): string {
   const byLine = new Map<string, string>();
-  for (const change of gateChanges(gate).filter(({ subject }) => subject.verdict === 'slower'))
+  for (const change of gateChanges(gate).filter(({ row }) => row.verdict === 'slower'))
     for (const [code, sentence] of listPlaces(change)) {
       const { file, line, inRepository } = code ?? {};
       if (inRepository !== true || file === undefined || line === undefined) continue;
@@ -25,9 +25,9 @@ export function renderAnnotations(gate: Gate): string {
 }
 
 function listPlaces(change: GateChange): (readonly [CodePlace | undefined, string])[] {
-  const { causes = [], subject } = change;
+  const { causes = [], row } = change;
   const describe = (shown: typeof causes): string => plainText(changeSentence({ ...change, causes: shown }));
-  const ofGrowth = subject.type === 'growth' ? subject.withData.place : undefined;
+  const ofGrowth = row.type === 'growth' ? row.withData.place : undefined;
   return [...causes.map((cause) => [findPlace(cause), describe([cause])] as const), [ofGrowth, describe([])]];
 }
 

@@ -22,7 +22,7 @@ export function renderGateJunit(gate: Gate): string {
   };
   // CI services follow a case by its name, so a total keeps the name of its scenario.
   const rows = gateChanges(gate)
-    .map((each) => (each.name === WHOLE_LOAD ? { ...each, name: each.subject.experiment } : each))
+    .map((each) => (each.name === WHOLE_LOAD ? { ...each, name: each.row.experiment } : each))
     .map((each) => toCase(each, exit.code === EXIT.invalid && each.blocking !== undefined));
   const suite: Suite = {
     name: 'gate',

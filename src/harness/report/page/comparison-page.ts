@@ -39,7 +39,7 @@ export function renderComparisonPage(originals: readonly Comparison[], runs: rea
       return scenario === undefined ? [] : [{ label: labels[number] ?? '', number, scenario: plainDeep(scenario) }];
     });
     const isIncomparable = comparisons.some(({ measurements }) =>
-      measurements.some((each) => each.name === name && each.verdict === 'incomparable'),
+      measurements.some((each) => each.experiment === name && each.isIncomparable === true),
     );
     return sides.length > 1 && scenarioSection(sides, charts, isIncomparable);
   });
@@ -65,11 +65,7 @@ function board(comparisons: readonly Comparison[], labels: readonly string[]): M
   if (second !== undefined) return changeSummary({ ...summary, changes: [], sides: ['', ''] });
   facts.push(['times', verdictCounts(first.measurements).join(', ') || 'none in both']);
   if (first.counts.length > 0) facts.push(['counts', countsText(first.counts)]);
-  // The reasons above the table say why a scenario cannot be compared.
-  const measurements = first.measurements.map((each) =>
-    each.kind === 'scenario' && each.verdict === 'incomparable' ? { ...each, reason: undefined } : each,
-  );
-  const changes = [...comparisonChanges({ ...first, measurements }), ...first.counts.map(describeCount)];
+  const changes = [...comparisonChanges(first), ...first.counts.map(describeCount)];
   return changeSummary({ ...summary, changes, sides: ['base', 'head'] });
 }
 

@@ -47,8 +47,8 @@ export function renderGatePage(original: Gate): string {
   );
 }
 
-function withGrownFunctions({ subject, causes = [], ...change }: GateChange): Change {
-  const grown = subject.type === 'timed' ? (subject.grown ?? []) : [];
+function withGrownFunctions({ row, causes = [], ...change }: GateChange): Change {
+  const grown = row.type === 'timed' ? (row.grown ?? []) : [];
   const functions = grown.map(
     ({ name, base, head }) => ({ kind: 'function', name, service: '', unit: 'ms', base: base / 1e6, head: head / 1e6 }) as const,
   );

@@ -73,7 +73,7 @@ ${refusedPart(trends)}
  */
 function byInterest(series: readonly Trend[]): Trend[] {
   const rank = (each: Trend): number => {
-    const isWorse = findLatestJump(each).length > 0 || each.changes?.some((_, change) => judgeStep(each, change) === 'worse');
+    const isWorse = findLatestJump(each).length > 0 || each.changes?.some((_, change) => judgeStep(each, change) === 'slower');
     return isWorse === true ? 2 : Number(listSteps(each).length > 0);
   };
   const ranked = series.filter(({ points }) => points.length > 1).map((trend) => ({ trend, rank: rank(trend) }));

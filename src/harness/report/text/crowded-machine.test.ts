@@ -5,6 +5,7 @@ import { compareRuns } from '../../compare/recorded/compare.ts';
 import { describeSurveyPass } from '../../run/observers/survey-pass.ts';
 import { surveyedRun } from '../page/testing/surveyed-run.ts';
 import { renderScreen } from './screen.ts';
+import { asJson } from '../../compare/testing/documents.ts';
 
 const FAILURES = { metric: 'operations_failed', threshold: 'rate<0.01', observed: 0.1, passed: false };
 const SPEED = { metric: 'response_time', threshold: 'p(95)<10', observed: 90, passed: false };
@@ -45,7 +46,7 @@ test.for([
   [{ aloneMs: 400 }, IDLE, 'inconclusive', ['BASE']],
   [{ ...IDLE, aloneMs: 400 }, {}, 'faster', ['HEAD']],
 ])('from %j to %j, the time of a request alone is %s', ([base, head, verdict, crowded]) => {
-  const { survey, onTimes } = compareRuns(makeRun(base), makeRun(head));
+  const { survey, onTimes } = asJson(compareRuns(makeRun(base), makeRun(head)));
   expect(survey.find(({ figure }) => figure === 'time alone').verdict).toBe(verdict);
   expect(onTimes.match(/(?<=of the machine during )\w+/g) ?? []).toEqual(crowded);
 });
@@ -60,7 +61,9 @@ test.for([
   ['the survey', {}, IDLE, 'inconclusive'],
   ['the timed pass', IDLE, {}, 'slower'],
 ])('whether a request alone is slower if other programs have crowded only %s', ([, ofSurvey, ofTimedPass, verdict]) => {
-  const { survey, onTimes } = compareRuns(makeTwoPasses(IDLE, IDLE), makeTwoPasses({ ...ofSurvey, aloneMs: 400 }, ofTimedPass));
+  const { survey, onTimes } = asJson(
+    compareRuns(makeTwoPasses(IDLE, IDLE), makeTwoPasses({ ...ofSurvey, aloneMs: 400 }, ofTimedPass)),
+  );
   expect(survey.find(({ figure }) => figure === 'time alone').verdict).toBe(verdict);
   expect(onTimes).toContain('of the machine during HEAD');
 });

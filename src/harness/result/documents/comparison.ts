@@ -1,4 +1,4 @@
-// Schema of the JSON of `windtunnel compare`, from which its text and markdown are made.
+// Schema of the JSON of `windtunnel compare`.
 
 import { z } from 'zod';
 import { questions } from '../parts/questions.ts';
@@ -6,13 +6,12 @@ import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { growth } from './growth.ts';
 import { COST_UNITS } from '../parts/costs.ts';
 import { nodeFigure } from '../parts/node-figures.ts';
+import type { RecordedCostRow, RecordedCountRow, RecordedTimeRow, SurveyRow } from './recorded-rows.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const COMPARISON_VERSION = 2;
 
-/** Verdicts, with those that need attention first. */
-export const VERDICT_WORDS = ['slower', 'faster', 'inconclusive', 'incomparable', 'same'] as const;
-export type VerdictWord = (typeof VERDICT_WORDS)[number];
+const VERDICT_WORDS = ['slower', 'faster', 'inconclusive', 'incomparable', 'same'] as const;
 
 const side = z.strictObject({
   id: z.string().describe('The name of its result folder'),
@@ -71,7 +70,6 @@ const measurement = z.strictObject({
   verdict: z.enum(VERDICT_WORDS),
   reason: z.string().optional().describe('Why there is no clearer verdict'),
 });
-export type Measurement = z.infer<typeof measurement>;
 
 export const requestQuantity = z.enum(['failures', ...COUNTED_QUANTITIES]);
 export type RequestQuantity = z.infer<typeof requestQuantity>;
@@ -90,7 +88,6 @@ const requestComparison = z.strictObject({
     .describe('Present if only some requests have risen, and says how many. `head` is then their median'),
   causes: z.array(cause).optional().describe('The statements or calls that account for the change, the largest first'),
 });
-export type RequestComparison = z.infer<typeof requestComparison>;
 
 const surveyComparison = z.strictObject({
   scenario: z.string(),
@@ -101,7 +98,6 @@ const surveyComparison = z.strictObject({
   head: z.number().min(0),
   verdict: z.enum(VERDICT_WORDS),
 });
-export type SurveyComparison = z.infer<typeof surveyComparison>;
 
 const clusterComparison = nodeFigure.omit({ value: true }).extend({
   scenario: z.string(),
@@ -113,7 +109,6 @@ const clusterComparison = nodeFigure.omit({ value: true }).extend({
   verdict: z.enum(['worse', 'better', 'no clear change']),
   doubt: z.string().optional().describe('Why the machine may have caused the change'),
 });
-export type ClusterComparison = z.infer<typeof clusterComparison>;
 
 const countedWork = z.strictObject({ counted: z.int().min(0), operations: z.int().min(1) });
 
@@ -197,7 +192,16 @@ export const comparisonSchema = z.strictObject({
     reasons: z.array(z.string()),
   }),
 });
-export type Comparison = z.infer<typeof comparisonSchema>;
+export type ComparisonDocument = z.infer<typeof comparisonSchema>;
+
+/** A comparison as the code and the reports know it. `toComparisonDocument` makes its JSON. */
+export interface Comparison extends Omit<ComparisonDocument, 'measurements' | 'requests' | 'survey' | 'cluster'> {
+  readonly measurements: readonly RecordedTimeRow[];
+  /** Absent without a scenario in common. */
+  readonly requests?: readonly RecordedCountRow[];
+  readonly survey?: readonly SurveyRow[];
+  readonly cluster?: readonly RecordedCostRow[];
+}
 
 /** Formats a count per operation, with enough digits to show the smallest difference that matters. */
 export function perOperation({ counted, operations }: CountComparison['base'], tolerance = 0): string {

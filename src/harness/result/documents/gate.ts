@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { routeCpu } from './route-cpu.ts';
-import { acceptanceSchema, comparedRow, MEASURES } from './rows.ts';
+import { acceptanceSchema, gateRow, MEASURES } from './rows.ts';
 import { environment } from '../schema.ts';
 import { question } from '../parts/questions.ts';
 import { dataGrowth } from '../parts/data-growth.ts';
@@ -111,7 +111,7 @@ export const gateSchema = z.strictObject({
     .optional()
     .describe('Present if instructions were counted'),
   scenarios: z.array(gatedScenario).optional().describe('How each scenario was measured. Absent without any'),
-  subjects: z.array(comparedRow),
+  subjects: z.array(gateRow),
   counts: z.array(countComparison).describe('Deterministic, compared exactly or within their tolerance'),
   untimed: z.array(z.string()).optional().describe('Benchmarks that were not timed because of --timed'),
   unreached: z

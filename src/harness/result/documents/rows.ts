@@ -228,7 +228,7 @@ const skippedRow = rowName
   .describe('A benchmark that was not measured, because it uses no file that differs');
 export type SkippedRow = z.infer<typeof skippedRow>;
 
-export const comparedRow = z.discriminatedUnion('type', [
+export const gateRow = z.discriminatedUnion('type', [
   timedRow,
   instructionsRow,
   sizedRow,
@@ -241,15 +241,15 @@ export const comparedRow = z.discriminatedUnion('type', [
   unmeasuredRow,
   skippedRow,
 ]);
-export type ComparedRow = z.infer<typeof comparedRow>;
-export type JudgedRow = Exclude<ComparedRow, SkippedRow>;
+export type GateRow = z.infer<typeof gateRow>;
+export type JudgedRow = Exclude<GateRow, SkippedRow>;
 export type MeasuredRow = Exclude<JudgedRow, UnmeasuredRow>;
 
-export function isJudged(row: ComparedRow): row is JudgedRow {
+export function isJudged(row: GateRow): row is JudgedRow {
   return row.type !== 'skipped';
 }
 
-export function isMeasured(row: ComparedRow): row is MeasuredRow {
+export function isMeasured(row: GateRow): row is MeasuredRow {
   return row.type !== 'skipped' && row.type !== 'unmeasured';
 }
 

@@ -1,12 +1,12 @@
 // Prints the names of a gate's routes and figures.
 
 import { hidePathTokens } from '../../../runtime/path-tokens.ts';
-import type { ComparedRow } from '../documents/rows.ts';
+import type { GateRow } from '../documents/rows.ts';
 import { nameQuestion, type PlannedQuestion } from '../parts/questions.ts';
 import type { GatedRoute } from '../parts/routes.ts';
 import { showFigure } from '../shown-names.ts';
 
-type Identified = Pick<ComparedRow, 'id' | 'question'>;
+type Identified = Pick<GateRow, 'id' | 'question'>;
 
 /** Returns an id such as 'shop buyers: GET /cart'. */
 export function printRouteId({ scenario, load, name }: GatedRoute): string {

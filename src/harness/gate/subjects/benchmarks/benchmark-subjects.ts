@@ -3,7 +3,7 @@
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
-import type { ComparedRow, TimedRow } from '../../../result/documents/rows.ts';
+import type { GateRow, TimedRow } from '../../../result/documents/rows.ts';
 import { measureFreeCores } from '../../../run/plan/free-cores.ts';
 import { acceptCount } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
@@ -87,7 +87,7 @@ async function prepareBenchmarks(
     : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
-  const fails = (subject: ComparedRow): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
+  const fails = (subject: GateRow): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
   const sized = await compareSized(
     affected.filter(({ isSized }) => isSized),
     { ...context, projects, thresholds, fails },
@@ -156,7 +156,7 @@ const DILUTING_SHARE = 0.2;
 const HIDING_SHARE = 0.5;
 
 /** Withholds the verdict 'same' if much of the time went to vitest, and not to the benchmark's code. */
-export function doubtIfDiluted(subject: ComparedRow, importShare: number): ComparedRow {
+export function doubtIfDiluted(subject: GateRow, importShare: number): GateRow {
   if (subject.type === 'skipped') return subject;
   const { harmless, ...rest } = subject;
   if (importShare < DILUTING_SHARE || (subject.verdict !== 'same' && harmless !== true)) return subject;
@@ -174,10 +174,10 @@ const PROFILING_MS = 20_000;
 
 /** Profiles the benchmarks that got slower, to find the functions that take more time. */
 async function profileSlower(
-  judged: readonly ComparedRow[],
+  judged: readonly GateRow[],
   benchmarks: readonly BenchmarkExperiment[],
   { clock, signal: interruption, random, cores, profile: isAskedFor, profiles, onStep }: GateContext,
-): Promise<ComparedRow[]> {
+): Promise<GateRow[]> {
   using deadline = makeDeadline(clock, isAskedFor ? Infinity : PROFILING_MS, interruption);
   const { signal } = deadline;
   const surroundings = { clock, signal, random, core: cores[0] };
@@ -185,7 +185,7 @@ async function profileSlower(
     .filter((row) => row.type === 'timed')
     .filter(({ kind, verdict, measure }) => kind === 'microbenchmark' && verdict === 'slower' && measure === 'time')
     .slice(0, isAskedFor ? undefined : MAX_PROFILED);
-  const profiled = new Map<ComparedRow, TimedRow>();
+  const profiled = new Map<GateRow, TimedRow>();
   for (const subject of slower) {
     const benchmark = benchmarks.find(({ id }) => id === subject.id);
     if (benchmark === undefined || signal.aborted) continue;

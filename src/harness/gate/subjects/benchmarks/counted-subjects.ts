@@ -6,7 +6,7 @@ import { HARMLESS } from '../../../compare/rounds/gate-rule.ts';
 import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../compare/figures/instructions.ts';
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
-import type { ComparedRow, InstructionsRow } from '../../../result/documents/rows.ts';
+import type { GateRow, InstructionsRow } from '../../../result/documents/rows.ts';
 import type { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { ExperimentError, IdleError } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from './paired-round.ts';
@@ -42,7 +42,7 @@ type Options = Pick<PlayOptions, 'budgetMs' | 'random' | 'clock' | 'signal' | 'o
  * Counts and judges each synchronous benchmark. A benchmark is 'undecided' if the budget ends or the gate is aborted before it
  * has been counted.
  */
-export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], options: Options): Promise<ComparedRow[]> {
+export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], options: Options): Promise<GateRow[]> {
   const { clock, onProgress } = options;
   const startMs = clock.now();
   const over = new AbortController();

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
-import { type ComparedRow, findRatio, isMeasured } from '../../../result/documents/rows.ts';
+import { type GateRow, findRatio, isMeasured } from '../../../result/documents/rows.ts';
 import type { Threshold } from '../../lists/thresholds.ts';
 import type { CommonBenchmark } from './benchmarks.ts';
 import { askEach } from './file-outcomes.ts';
@@ -23,7 +23,7 @@ export interface SizedOptions extends Pick<Surroundings, 'clock' | 'signal'> {
   readonly projects: Projects;
   readonly thresholds: readonly Threshold[];
   /** Whether a row fails the gate, after the team's lists. */
-  readonly fails: (subject: ComparedRow) => boolean;
+  readonly fails: (subject: GateRow) => boolean;
   readonly onStep: (step: string) => void;
 }
 
@@ -34,7 +34,7 @@ interface SizedSeries {
 }
 
 /** @throws the signal's reason */
-export async function compareSized(benchmarks: readonly CommonBenchmark[], options: SizedOptions): Promise<ComparedRow[]> {
+export async function compareSized(benchmarks: readonly CommonBenchmark[], options: SizedOptions): Promise<GateRow[]> {
   const all = benchmarks.map((benchmark): SizedSeries => ({ benchmark, rounds: [] }));
   await playRound(all, FIRST_ROUND_MS, options);
   const isOpen = (series: SizedSeries): boolean =>
@@ -72,7 +72,7 @@ function hasSameSizes({ rounds }: SizedSeries): boolean {
   return rounds.every(({ base, head }) => isDeepStrictEqual(base.sizes, head.sizes));
 }
 
-function describe(series: SizedSeries, { thresholds }: SizedOptions): ComparedRow[] {
+function describe(series: SizedSeries, { thresholds }: SizedOptions): GateRow[] {
   const { benchmark, rounds, error } = series;
   const { id, edited } = benchmark;
   if (error !== undefined) return [withoutValues(id, { verdict: 'failed', reason: error })];
@@ -83,7 +83,7 @@ function describe(series: SizedSeries, { thresholds }: SizedOptions): ComparedRo
   return [withoutValues(id, { verdict: 'undecided', reason, remedy })];
 }
 
-function describeOvertaken({ benchmark }: SizedSeries): ComparedRow {
+function describeOvertaken({ benchmark }: SizedSeries): GateRow {
   const reason = 'it seems to have changed too, but other regressions have ended the measuring';
   return withoutValues(benchmark.id, { verdict: 'undecided', reason, overtaken: true });
 }

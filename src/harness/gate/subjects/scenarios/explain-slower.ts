@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { formatLatency } from '../../../../runtime/numbers.ts';
 import { describeCode } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import { type ComparedRow, findRatio, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
+import { type GateRow, findRatio, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
@@ -27,16 +27,16 @@ const NOT_TIMES: ReadonlySet<Measure> = new Set(['failures', 'resident', 'leak',
 
 /** Adds the causes to a scenario's slower subjects, and stops its systems. A failure changes no verdict. */
 export async function explainSlower(
-  subjects: readonly ComparedRow[],
+  subjects: readonly GateRow[],
   scenario: ScenarioExperiment,
   context: ExplainContext,
-): Promise<ComparedRow[]> {
+): Promise<GateRow[]> {
   const { signal, onStep } = context;
   const slower = subjects
     .filter((row) => row.type === 'timed' || row.type === 'requests')
     .filter(({ kind, experiment }) => kind === 'scenario' && experiment === makeId(scenario.id))
     .filter(({ verdict, measure }) => verdict === 'slower' && !NOT_TIMES.has(measure));
-  const found = new Map<ComparedRow | undefined, Pick<MeasuredRow, 'causes' | 'growth'>>();
+  const found = new Map<GateRow | undefined, Pick<MeasuredRow, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
     if (slower.length === 0 || signal.aborted) return [];
     onStep(step);
@@ -62,8 +62,8 @@ export async function explainSlower(
     if (causes.length > 0) found.set(subject, { causes });
   }
   const listUnexplained = (): MeasuredRow[] => slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
-  const isWorseCount = ({ type, verdict }: ComparedRow): boolean => type === 'count' && verdict === 'slower';
-  const hasWorseCount = ({ question }: ComparedRow): boolean =>
+  const isWorseCount = ({ type, verdict }: GateRow): boolean => type === 'count' && verdict === 'slower';
+  const hasWorseCount = ({ question }: GateRow): boolean =>
     subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
   const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
   const isUnexplained = (route: CountedRoute): boolean => listUnexplained().some((each) => isAbout(each, route));

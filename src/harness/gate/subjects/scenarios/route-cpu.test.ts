@@ -3,7 +3,7 @@ import type { SingleRequest } from '../../../observe/calls/attribution.ts';
 import { makeRequests, mapOf } from '../../../observe/calls/testing/builders.ts';
 import { renderAnnotations } from '../../../report/formats/gate-annotations.ts';
 import { sampleServiceGate } from '../../../report/text/testing/sample-gate.ts';
-import type { ComparedRow } from '../../../result/documents/rows.ts';
+import type { GateRow } from '../../../result/documents/rows.ts';
 import { makeFrame, makeRequest } from '../../../survey/testing/profiled-request.ts';
 import { compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
 import { pairOf, withCpuMs } from './testing/counted.ts';
@@ -39,7 +39,7 @@ test('no function is named after a mere renaming, or if BASE has no profile', ()
 });
 
 test('only a line of the repository that fails the gate is annotated, and names stay text', () => {
-  const annotate = (verdict: ComparedRow['verdict'], inRepository?: true): string => {
+  const annotate = (verdict: GateRow['verdict'], inRepository?: true): string => {
     const code = { name: '5%\n::stop', file: 'a,b:\n.py', line: 7, inRepository };
     const causes = compare(BASE, HEAD)?.causes.map((cause) => ({ ...cause, code }));
     const gate = sampleServiceGate();

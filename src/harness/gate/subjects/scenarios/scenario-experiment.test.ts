@@ -6,7 +6,7 @@ import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { plainText } from '../../../report/text/layout/phrase.ts';
 import { growthPhrase } from '../../../report/text/comparison/growth-format.ts';
-import type { ComparedRow } from '../../../result/documents/rows.ts';
+import type { GateRow } from '../../../result/documents/rows.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
@@ -285,7 +285,7 @@ test('only a slower scenario gets a further round with traces, which says what g
     const kept = { kept: 0, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list: [], criticalPaths: [path] };
     return resultOf('paced', 10, { headline: [], traces: kept });
   });
-  const explained = (verdict: ComparedRow['verdict']) =>
+  const explained = (verdict: GateRow['verdict']) =>
     explainSlower([sampleRow('example', verdict, 2, { kind: 'scenario', figure: 'p50' })], experiment, {
       trees: { base: { folder: 'base' }, head: { folder: 'head' } },
       ...surroundings(),

@@ -9,7 +9,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
 import type { GatedScenario } from '../../../result/documents/gate.ts';
-import { type Acceptance, type ComparedRow, findRatio, type GrowthRow, isMeasured } from '../../../result/documents/rows.ts';
+import { type Acceptance, type GateRow, findRatio, type GrowthRow, isMeasured } from '../../../result/documents/rows.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
@@ -185,7 +185,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   get isClearlyWorse(): boolean {
     const { acceptances = [], minChange = 0 } = this.#options;
     const changes = [this.#counts?.changes, this.#dataGrowth?.changes, this.#costs?.subjects, this.#limits.subjects];
-    const counts = changes.flatMap((each: readonly ComparedRow[] = []) => each).filter(isMeasured);
+    const counts = changes.flatMap((each: readonly GateRow[] = []) => each).filter(isMeasured);
     if (counts.some((row) => accept(row, acceptances).verdict === 'slower' && (findRatio(row) ?? 1) >= 1 + minChange))
       return true;
     // If the slowdown may be accepted, the other figures decide the gate.
@@ -264,7 +264,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /** Returns the thresholds that BASE has kept and HEAD has broken in every round. */
-  judgeLimits(): ComparedRow[] {
+  judgeLimits(): GateRow[] {
     return this.#limits.subjects;
   }
 
@@ -288,11 +288,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /** Counts the timed routes that were too rare for the first counts. Resolves with `counted`, in which their rows are replaced. */
-  async countRest(
-    counted: readonly ComparedRow[],
-    budgetMs: number,
-    surroundings: Surroundings,
-  ): Promise<readonly ComparedRow[]> {
+  async countRest(counted: readonly GateRow[], budgetMs: number, surroundings: Surroundings): Promise<readonly GateRow[]> {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
     const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
@@ -305,12 +301,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /** Returns the counts that have changed by the spans of all rounds. */
-  judgeSpans(): ComparedRow[] {
+  judgeSpans(): GateRow[] {
     return this.#spans.judge(this.id, this.#options.thresholds ?? []);
   }
 
   /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
-  async judgeRouteCpu(judged: readonly ComparedRow[], given: Surroundings): Promise<ComparedRow[]> {
+  async judgeRouteCpu(judged: readonly GateRow[], given: Surroundings): Promise<GateRow[]> {
     const { thresholds = [], minChangeMs = 0, onStep } = this.#options;
     const isLarge = ({ base, head }: Pair): boolean => head - base >= minChangeMs;
     const { routes = [], roughRoutes } = this.#plainCounts ?? {};

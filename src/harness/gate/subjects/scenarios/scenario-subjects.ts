@@ -1,7 +1,7 @@
 // Scenarios as a kind of subject.
 
 import { sum } from '../../../../runtime/sum.ts';
-import type { ComparedRow, JudgedRow } from '../../../result/documents/rows.ts';
+import type { GateRow, JudgedRow } from '../../../result/documents/rows.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
 import { isInShard } from '../../shard.ts';
@@ -47,7 +47,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   };
   const compared: CountedScenario[] = [];
   const uncompared: UncomparedScenario[] = [];
-  const counted: ComparedRow[] = [];
+  const counted: GateRow[] = [];
   const suites: GatedSuite[] = [];
   for (const scenario of scenarios) {
     if (factsOf(scenario.system).hasTests) {

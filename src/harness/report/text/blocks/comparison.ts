@@ -1,7 +1,7 @@
 // The blocks of a comparison of two results.
 
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
-import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
+import type { Allocation, Comparison } from '../../../result/documents/comparison.ts';
 import { COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
 import { REQUEST_TOPIC } from '../../../compare/recorded/request-questions.ts';
 import type { Question } from '../../../result/parts/questions.ts';
@@ -13,8 +13,9 @@ import {
   correctnessTexts,
   countsText,
   effectOf,
+  isIncomparable,
   looksMuchSlower,
-  measurementLabel,
+  nameRow,
   noteOnTime,
   openingOf,
   quantityText,
@@ -30,7 +31,7 @@ import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from '../layout/block.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, series } from '../layout/phrase.ts';
-import { showVerdict } from '../../../result/shown-verdict.ts';
+import type { RecordedTimeRow } from '../../../result/documents/recorded-rows.ts';
 
 /** Allocated bytes that differ by less than this share count as unchanged. */
 const ALLOCATION_NOISE = 0.05;
@@ -41,11 +42,11 @@ const NUMBERS_WIDTH = 58;
 /** Maximum number of names in the lists 'only in BASE' and 'only in HEAD', unless `all` is set. */
 const MAX_MISSING = 20;
 
-/** Maximum number of inconclusive times to list, and the smallest effect that a time must have to be listed. */
+/** Maximum number of undecided times to list, and the smallest effect that a time must have to be listed. */
 const MAX_UNCLEAR = 10;
 const MIN_UNCLEAR_EFFECT = Math.log(1.25);
 
-const TONES = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
+const TONES = { slower: 'bad', faster: 'good', same: 'faint', undecided: 'faint' } as const;
 
 /** Returns the report of a comparison. With `all`, it also lists the times and counts that did not change. */
 export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
@@ -57,7 +58,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
   const ofCluster = changes.filter(({ isCost, isFolded }) => isCost === true && (all || !isFolded));
-  const ofSurvey = changes.filter(({ isOfSurvey, isFolded }) => isOfSurvey === true && (all || !isFolded));
+  const ofSurvey = changes.filter(({ row, isFolded }) => row?.type === 'survey' && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
     GAP,
@@ -134,20 +135,20 @@ function environments({ differences }: Comparison): Block[] {
   });
 }
 
-function times(measurements: readonly Measurement[], all: boolean): Block[] {
-  const isChange = ({ verdict }: Measurement): boolean => verdict === 'slower' || verdict === 'faster';
-  const isAlone = new Set(measurements.map(({ name }) => name)).size === 1;
+function times(measurements: readonly RecordedTimeRow[], all: boolean): Block[] {
+  const isChange = ({ verdict }: RecordedTimeRow): boolean => verdict === 'slower' || verdict === 'faster';
+  const isAlone = new Set(measurements.map(({ experiment }) => experiment)).size === 1;
   const changed = timesTable('changed', byEffect(measurements.filter(isChange)), isAlone);
   const others = measurements.filter((each) => !isChange(each));
   return [changed, ...(all ? allOtherTimes(others, isAlone) : largestOtherTimes(others, isAlone))];
 }
 
 /** Returns a table for the microbenchmarks, and one for each scenario. */
-function allOtherTimes(others: readonly Measurement[], isAlone: boolean): Block[] {
+function allOtherTimes(others: readonly RecordedTimeRow[], isAlone: boolean): Block[] {
   const microbenchmarks = others.filter(({ kind }) => kind !== 'scenario');
   const scenarios = Map.groupBy(
     others.filter(({ kind }) => kind === 'scenario'),
-    ({ name }) => name,
+    ({ experiment }) => experiment,
   );
   return [
     timesTable('microbenchmarks', microbenchmarks, isAlone),
@@ -155,14 +156,12 @@ function allOtherTimes(others: readonly Measurement[], isAlone: boolean): Block[
   ];
 }
 
-function largestOtherTimes(others: readonly Measurement[], isAlone: boolean): Block[] {
+function largestOtherTimes(others: readonly RecordedTimeRow[], isAlone: boolean): Block[] {
   const unclear = others.filter((each) =>
-    each.verdict === 'incomparable'
-      ? looksMuchSlower(each)
-      : each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT,
+    isIncomparable(each) ? looksMuchSlower(each) : each.verdict === 'undecided' && effectOf(each) > MIN_UNCLEAR_EFFECT,
   );
   const largest = byEffect(unclear).slice(0, MAX_UNCLEAR);
-  const incomparable = others.filter((each) => each.verdict === 'incomparable' && !largest.includes(each)).length;
+  const incomparable = others.filter((each) => isIncomparable(each) && !largest.includes(each)).length;
   const unchanged = others.length - largest.length - incomparable;
   const hidden = [
     ...(unchanged === 0 ? [] : [`${plural(unchanged, 'other time')} without a clear change`]),
@@ -176,8 +175,9 @@ function largestOtherTimes(others: readonly Measurement[], isAlone: boolean): Bl
   ];
 }
 
-function timesTable(title: Phrase, measurements: readonly Measurement[], isAlone: boolean): Table {
-  const longestLabel = Math.max(0, ...measurements.map((each) => measurementLabel(each, isAlone).length));
+function timesTable(title: Phrase, measurements: readonly RecordedTimeRow[], isAlone: boolean): Table {
+  const nameTime = (row: RecordedTimeRow): string => `${nameRow(row, isAlone)} ${row.figure}`.trim();
+  const longestLabel = Math.max(0, ...measurements.map((each) => nameTime(each).length));
   return {
     kind: 'table',
     title,
@@ -190,14 +190,14 @@ function timesTable(title: Phrase, measurements: readonly Measurement[], isAlone
     ],
     rows: measurements.map((each) => ({
       cells: [
-        quote(measurementLabel(each, isAlone)),
+        quote(nameTime(each)),
         quantityText(each, each.base?.value),
         quantityText(each, each.head?.value),
         ratioText(each.ratio),
         ratioIntervalText(each.ratioInterval),
-        { text: showVerdict(each.verdict), tone: TONES[each.verdict] },
+        { text: each.verdict, tone: isIncomparable(each) ? 'doubtful' : TONES[each.verdict] },
       ],
-      note: { name: measurementLabel(each, isAlone), text: each.reason },
+      note: { name: nameTime(each), text: each.reason },
     })),
     nameRows(names) {
       if (names.length > 1 && names.length === measurements.length) return 'all of them';

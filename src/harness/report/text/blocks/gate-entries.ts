@@ -50,10 +50,10 @@ function listAdvice(gate: Gate): EntryAdvice[] {
 }
 
 function suggestForRegressions(gate: Gate): string[] {
-  const ofRows = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
-    const ratio = isMeasured(subject) ? suggestRatio(subject) : undefined;
+  const ofRows = byImportance(gateChanges(gate)).flatMap(({ row, direction }) => {
+    const ratio = isMeasured(row) ? suggestRatio(row) : undefined;
     if (direction !== 'worse' || ratio === undefined) return [];
-    return { name: subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id, ratio };
+    return { name: row.kind === 'scenario' ? suggestEntryName(gate, row) : row.id, ratio };
   });
   const ofCounts = gate.counts
     .filter(({ verdict, accepted }) => verdict === 'more' && accepted === undefined)

@@ -5,7 +5,7 @@ import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/nu
 import { digestLegend, findDigest } from './digest-legend.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
-import { type ComparedRow, isMeasured } from '../../../result/documents/rows.ts';
+import { type GateRow, isMeasured } from '../../../result/documents/rows.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import {
@@ -83,9 +83,9 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
 }
 
 /** Whether a row says nothing in the terminal, such as a change that is too small to show in its rounded values. The page has it. */
-function isInvisible({ direction, base, head, isCost, subject, causes = [] }: GateChange): boolean {
+function isInvisible({ direction, base, head, isCost, row, causes = [] }: GateChange): boolean {
   // A regression has ended the gate before the first round of this benchmark.
-  if (subject.overtaken === true && subject.kind !== 'scenario' && countRounds(subject) === 0) return true;
+  if (row.overtaken === true && row.kind !== 'scenario' && countRounds(row) === 0) return true;
   // A cluster has dozens of costs.
   if (isCost === true && direction === 'none') return true;
   return direction === 'small' && base.text === head.text && causes.length === 0;
@@ -95,16 +95,16 @@ function isInvisible({ direction, base, head, isCost, subject, causes = [] }: Ga
 const MAX_HARDLY_SENT = 10;
 
 function listHardlySent(changes: readonly GateChange[]): GateChange[] {
-  return changes.filter(({ subject }) => subject.fewSamples && !subject.suspected && countRounds(subject) <= 1);
+  return changes.filter(({ row }) => row.fewSamples && !row.suspected && countRounds(row) <= 1);
 }
 
-function countRounds(row: ComparedRow): number {
+function countRounds(row: GateRow): number {
   return row.type === 'timed' ? row.first.rounds.length : 0;
 }
 
 /** Returns the title of the folded rows, such as '2 same, 1 undecided, probably not slower by more than 20%'. */
 function foldedText(changes: readonly GateChange[]): string {
-  const folded = changes.flatMap(({ isFolded, subject }) => (isFolded ? subject : []));
+  const folded = changes.flatMap(({ isFolded, row }) => (isFolded ? row : []));
   const { same = [], undecided = [] } = Object.groupBy(folded, (each) => each.verdict);
   const bound = undecided.every(isQuiet) ? `, probably not slower by more than ${formatPercent(findMargin(undecided))}` : '';
   return [
@@ -114,7 +114,7 @@ function foldedText(changes: readonly GateChange[]): string {
 }
 
 /** Lists the functions whose time grew in the CPU profiles of the benchmarks and scenarios that became slower. */
-function grownFunctionsTable(subjects: readonly ComparedRow[]): Table {
+function grownFunctionsTable(subjects: readonly GateRow[]): Table {
   const timed = subjects.filter((row) => row.type === 'timed');
   const rows = timed.flatMap(({ id, grown = [] }): Row['cells'][] => {
     const functions = grown.map(({ name, base, head }) => [
@@ -213,7 +213,7 @@ export function gateAdvice(gate: Gate, changes: readonly GateChange[]): string {
   const { length } = listHardlySent(changes);
   if (length > MAX_HARDLY_SENT)
     return `${length} routes had hardly any request. If their paths differ only in a value, give them one name (name, or tags.name in k6).`;
-  const remedies = gate.exit.code === EXIT.invalid ? changes.map(({ blocking, subject }) => blocking && subject.remedy) : [];
+  const remedies = gate.exit.code === EXIT.invalid ? changes.map(({ blocking, row }) => blocking && row.remedy) : [];
   return [...new Set(remedies), adviceText(gate)].filter(Boolean).join(' ');
 }
 
@@ -243,7 +243,7 @@ function isSideEffect({ name, direction, ratio = 1, causes = [] }: Change, chang
 /** Names the causes of the changes that pass. Below the verdict, they would read as reasons for a failure. */
 function passingRows(changes: readonly GateChange[]): Block[] {
   const passing = byImportance(changes)
-    .filter(({ subject, isFolded, causes }) => subject.kind === 'scenario' && !isFolded && causes !== undefined)
+    .filter(({ row, isFolded, causes }) => row.kind === 'scenario' && !isFolded && causes !== undefined)
     .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each) && !isSideEffect(each, changes));
   // One more query in a shared function shows in the queries and the rows of every route.
   const byCause = Map.groupBy(passing, (each) => (each.direction === 'small' ? (each.causes?.[0]?.name ?? each) : each));
@@ -295,8 +295,8 @@ function queryHints(changes: readonly GateChange[]): Paragraph[] {
 /** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
 function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
   const failing = changes.filter(({ blocking, isFolded, causes }) => !isFolded && (causes ?? blocking) !== undefined);
-  const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ subject }) =>
-    subject.kind === 'scenario' ? 'ofScenarios' : 'others',
+  const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ row }) =>
+    row.kind === 'scenario' ? 'ofScenarios' : 'others',
   );
   const alike = Map.groupBy(ofScenarios.filter(hasNoVerdict), ({ word, note }) => [word, note].filter(Boolean).join(': '));
   return [

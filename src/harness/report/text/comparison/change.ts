@@ -14,7 +14,7 @@ import { showFigure } from '../../../result/shown-names.ts';
 import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, unnamedColumn } from '../layout/block.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../layout/phrase.ts';
 import { planPhrase } from './plan-phrase.ts';
-import { showVerdict } from '../../../result/shown-verdict.ts';
+import type { ComparedRow } from '../../../result/documents/recorded-rows.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
 const DIRECTIONS = ['worse', 'failed', 'accepted', 'open', 'better', 'small', 'none'] as const;
@@ -22,6 +22,8 @@ const DIRECTIONS = ['worse', 'failed', 'accepted', 'open', 'better', 'small', 'n
 type ShownQuantity = RequestQuantity | RouteCount['quantity'];
 
 export interface Change {
+  /** Absent for a count of a benchmark. */
+  readonly row?: ComparedRow;
   /** The request or the benchmark. */
   readonly name: string;
   /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
@@ -31,7 +33,6 @@ export interface Change {
   readonly isCost?: boolean;
   /** Whether the machine or the load may have caused the change. Such a row comes after the others. */
   readonly isDoubtful?: boolean;
-  readonly isOfSurvey?: boolean;
   /** Whether the row sums up other rows, which say more exactly what changed. */
   readonly isTotal?: boolean;
   readonly base: ShownValue;
@@ -183,7 +184,7 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
       each.head.text,
       { text: sizeText(each), pageTone: CHANGE_MARKS[each.direction].tone },
       ...statistics.map((head) => each.statistics?.[head] ?? ''),
-      { text: showVerdict(each.word), ...CHANGE_MARKS[each.direction] },
+      { text: each.word, ...CHANGE_MARKS[each.direction] },
     ],
     note: { name: `${each.name} ${each.figure}`.trim(), text: each.note },
     details: each.causes?.slice(each === headline ? 1 : 0).map(causePhrase),

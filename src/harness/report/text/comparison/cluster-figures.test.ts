@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { compareRuns } from '../../../compare/recorded/compare.ts';
-import { comparisonSchema } from '../../../result/documents/comparison.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { plainText } from '../layout/phrase.ts';
 import { trendsOf } from '../../../compare/trends/trends.ts';
@@ -9,6 +8,7 @@ import { findLargest } from './change.ts';
 import { trendChanges } from './trend-changes.ts';
 import { openingOf } from './comparison-format.ts';
 import { describeLead } from './comparison-side-by-side.ts';
+import { checked } from '../../../compare/testing/documents.ts';
 
 const sample = sampleRun();
 const crash = sample.scenarios.find(({ faults }) => faults.length > 0);
@@ -23,7 +23,7 @@ function record({ entries = 2.7, electionMs = 600, cpuWait = 0.1, ...more } = {}
   };
   return { ...sample, scenarios: [{ ...scenario, ...more }] };
 }
-const compare = (head: object) => comparisonSchema.parse(compareRuns(record(), record(head)));
+const compare = (head: object) => checked(compareRuns(record(), record(head)));
 
 test('lost batching leads the comparison, and is only reported', () => {
   const comparison = compare({ entries: 1, electionMs: 1_400 });
@@ -69,7 +69,7 @@ function costsOf({ diskBytes = 12_000, hits = 1, gapMs = 50 } = {}) {
 }
 const compareCosts = (head, more = {}) => {
   const [before, after] = [{}, head].map((each) => record({ costs: costsOf(each), entries: each.entries, ...more }));
-  return comparisonSchema.parse(compareRuns(before, after));
+  return checked(compareRuns(before, after));
 };
 
 test('the largest cost that moved leads, for any cluster', () => {

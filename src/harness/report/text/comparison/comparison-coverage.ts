@@ -55,7 +55,7 @@ function describeTimings(comparisons: readonly Comparison[]): string {
   const surveyed = sum(comparisons, ({ survey = [] }) => survey.length);
   const besides = surveyed === 0 ? '' : `, not counting the survey's ${formatCount(surveyed)}`;
   const total = `Compared: ${formatCount(compared.length)} of ${plural(times.length, 'timing')}${besides}.`;
-  const few = compared.filter(({ row, base, head }) => row !== undefined && !(base?.interval95 && head?.interval95)).length;
+  const few = compared.filter(({ part, base, head }) => part !== undefined && !(base?.interval95 && head?.interval95)).length;
   if (few === 0) return total;
   return `${total} ${formatCount(few)} of them ${few === 1 ? 'has' : 'have'} too few samples for a verdict: repeat both runs with a longer --duration.`;
 }

@@ -3,28 +3,29 @@
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { isCompared } from '../../../compare/recorded/comparison-questions.ts';
 import { CLOSELY } from '../../../compare/recorded/judge.ts';
-import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
+import { type Comparison } from '../../../result/documents/comparison.ts';
 import { compareStep, levelsAround } from '../../../compare/trends/regressions.ts';
-import type { Trend } from '../../../result/documents/trends.ts';
+import type { Trend, TrendUnit } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../layout/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
 import { formatShare, plural, instructionsText } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
-import { showUrlNumber } from '../../../result/shown-names.ts';
 import { showVerdict } from '../../../result/shown-verdict.ts';
+import type { ComparedRow, RecordedRow, RecordedTimeRow } from '../../../result/documents/recorded-rows.ts';
+import { ROW_VERDICTS } from '../../../result/documents/rows.ts';
 
 export function quantityText(
-  {
-    unit,
-    id,
-    metric = id,
-  }: { readonly unit: Measurement['unit'] | 'instructions'; readonly id?: string; readonly metric?: string },
+  { unit, figure }: { readonly unit: TrendUnit | 'instructions'; readonly figure: string },
   value: number | undefined,
 ): string {
   if (value === undefined) return '–';
-  return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value, metric);
+  return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value, figure);
+}
+
+export function isIncomparable(row: ComparedRow | undefined): boolean {
+  return row?.type === 'recorded time' && row.isIncomparable === true;
 }
 
 /** Formats a ratio, such as 'x1.42'. */
@@ -44,7 +45,7 @@ export function stepText(trend: Trend, change: NonNullable<Trend['changes']>[num
 }
 
 /** Formats an interval, such as '1.21 to 1.66'. */
-export function ratioIntervalText(interval: Measurement['ratioInterval']): string {
+export function ratioIntervalText(interval: RecordedTimeRow['ratioInterval']): string {
   return interval === undefined ? '–' : `${digits(interval[0])} to ${digits(interval[1])}`;
 }
 
@@ -54,19 +55,19 @@ function digits(ratio: number): string {
 }
 
 /** Sorts by the size of the effect, in either direction. */
-export function byEffect(measurements: readonly Measurement[]): Measurement[] {
+export function byEffect(measurements: readonly RecordedTimeRow[]): RecordedTimeRow[] {
   return measurements.toSorted((a, b) => effectOf(b) - effectOf(a));
 }
 
 /** Returns the absolute logarithm of the ratio, so that x2 and x0.5 have the same effect. */
-export function effectOf({ ratio = 1 }: Measurement): number {
+export function effectOf({ ratio = 1 }: RecordedTimeRow): number {
   return Math.abs(Math.log(ratio));
 }
 
 /** Counts by verdict, such as ['1 slower', '12 undecided', '3 same']. */
-export function verdictCounts(measurements: readonly Pick<Measurement, 'verdict'>[]): string[] {
-  return [...new Set(VERDICT_WORDS.map(showVerdict))].flatMap((word) => {
-    const count = measurements.filter(({ verdict }) => showVerdict(verdict) === word).length;
+export function verdictCounts(measurements: readonly Pick<RecordedTimeRow, 'verdict'>[]): string[] {
+  return ROW_VERDICTS.flatMap((word) => {
+    const count = measurements.filter(({ verdict }) => verdict === word).length;
     return count === 0 ? [] : [`${count} ${word}`];
   });
 }
@@ -80,12 +81,12 @@ export function openingOf(comparisons: readonly Comparison[]): Opening {
     comparisons.flatMap(({ questions = [] }) => questions),
     describePass(comparisons),
   );
-  const slower = listByWorsening(comparisons).find(({ verdict, row }) => verdict === 'slower' && row !== undefined);
+  const slower = listByWorsening(comparisons).find(({ verdict, part }) => verdict === 'slower' && part !== undefined);
   if (opening.exitCode !== EXIT.regression || slower === undefined) return opening;
-  return { ...opening, words: `${opening.words}; ${showRowLabel(slower.label ?? slower.row ?? '')} is ${timesSlower(slower)}` };
+  return { ...opening, words: `${opening.words}; ${slower.part} is ${timesSlower(slower)}` };
 }
 
-function listByWorsening(comparisons: readonly Comparison[]): Measurement[] {
+function listByWorsening(comparisons: readonly Comparison[]): RecordedTimeRow[] {
   return comparisons
     .flatMap(({ measurements }) => measurements.filter(isCompared))
     .sort((a, b) => worseningOf(b) - worseningOf(a));
@@ -102,11 +103,11 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
     const and = slower === undefined ? '' : `; ${timesSlower(slower)}, which is only reported`;
     return { symbol: '!', mood: 'bad', words: `more requests fail, which faults or chance may explain${and}` };
   }
-  const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
+  const risen = new Set(requests.flatMap(({ verdict, figure }) => (verdict === 'slower' ? QUANTITY_WORDS[figure].worse : [])));
   const moved = comparisons
     .flatMap(({ cluster = [] }) => cluster)
-    .filter(({ verdict, isOwnCounter }) => verdict === 'worse' && isOwnCounter !== true);
-  const perhaps = moved.every(({ doubt }) => doubt !== undefined) ? ', perhaps because of the machine' : '';
+    .filter(({ verdict, isOwnCounter }) => verdict === 'slower' && isOwnCounter !== true);
+  const perhaps = moved.every(({ reason }) => reason !== undefined) ? ', perhaps because of the machine' : '';
   if (moved.length > 0) risen.add(`${plural(moved.length, 'figure')} of the cluster got worse${perhaps}`);
   if (risen.size > 0)
     return {
@@ -129,8 +130,8 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
 }
 
 /** Whether response times are incomparable, and only figures that get no verdict are left, such as the time of an election. */
-function lacksResponseTimes(measurements: readonly Measurement[]): boolean {
-  const withIntervals = measurements.filter(({ kind, row }) => kind !== 'scenario' || row !== undefined);
+function lacksResponseTimes(measurements: readonly RecordedTimeRow[]): boolean {
+  const withIntervals = measurements.filter(({ kind, part }) => kind !== 'scenario' || part !== undefined);
   return withIntervals.some(isUnjudged) && !withIntervals.some(isCompared);
 }
 
@@ -138,21 +139,26 @@ function lacksResponseTimes(measurements: readonly Measurement[]): boolean {
  * Whether a time cannot be compared, so that a slowdown would go unseen. This includes a missing median in HEAD, which
  * happens if too few operations succeeded.
  */
-function isUnjudged(measurement: Measurement): boolean {
-  const { kind, metric, verdict, base, head } = measurement;
+function isUnjudged(measurement: RecordedTimeRow): boolean {
+  const { kind, figure, verdict, base, head } = measurement;
   const isLost = head === undefined || (base?.interval95 !== undefined && head.interval95 === undefined);
   if (kind !== 'scenario')
-    return verdict === 'inconclusive' && base?.interval95 === undefined && worseningOf(measurement) > CLOSELY;
-  return verdict === 'incomparable' || (isLost && metric.endsWith(' p50'));
+    return (
+      verdict === 'undecided' &&
+      !isIncomparable(measurement) &&
+      base?.interval95 === undefined &&
+      worseningOf(measurement) > CLOSELY
+    );
+  return isIncomparable(measurement) || (isLost && figure === 'p50');
 }
 
-function timesSlower(measurement: Measurement): string {
+function timesSlower(measurement: RecordedTimeRow): string {
   const factor = worseningOf(measurement);
   return Number.isFinite(factor) ? `up to ${factor.toFixed(factor < 9.95 ? 1 : 0)} times slower` : 'nothing succeeds any more';
 }
 
 /** Returns a factor that is above 1 if HEAD is worse. */
-function worseningOf({ base, head, better }: Measurement): number {
+function worseningOf({ base, head, better }: RecordedTimeRow): number {
   if (base === undefined || head === undefined || base.value === 0) return 1;
   return better === 'lower' ? head.value / base.value : base.value / head.value;
 }
@@ -161,24 +167,23 @@ function worseningOf({ base, head, better }: Measurement): number {
  * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are the scatter of samples, one unlucky leader
  * election, and for a microbenchmark a slower machine.
  */
-export function looksMuchSlower(measurement: Measurement): boolean {
-  const { kind, ratio = 1, corrected = ratio, ratioInterval, base, better, metric } = measurement;
+export function looksMuchSlower(measurement: RecordedTimeRow): boolean {
+  const { kind, ratio = 1, corrected = ratio, ratioInterval, base, better, figure } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
   if (worseningOf(measurement) / (kind === 'scenario' ? 1 : Math.max(1, machine)) < 2) return false;
   return (
-    better === 'higher' ||
-    ((base?.interval95 !== undefined || metric.endsWith(' p50')) && (ratioInterval?.[0] ?? Infinity) >= 1.25)
+    better === 'higher' || ((base?.interval95 !== undefined || figure === 'p50') && (ratioInterval?.[0] ?? Infinity) >= 1.25)
   );
 }
 
 /** Whether a scenario's time differs by more than its samples scatter, though too little for a verdict. */
-export function looksDifferent({ kind, ratioInterval: [low, high] = [1, 1] }: Measurement): boolean {
+export function looksDifferent({ kind, ratioInterval: [low, high] = [1, 1] }: RecordedTimeRow): boolean {
   return kind === 'scenario' && (low > CLOSELY || high < 1 / CLOSELY);
 }
 
 /** Returns the note below a table. `causePhrases` says why a scenario cannot be compared, so its times do not repeat that. */
-export function noteOnTime({ kind, verdict, reason }: Measurement): string | undefined {
-  return kind === 'scenario' && verdict === 'incomparable' ? undefined : reason;
+export function noteOnTime(row: RecordedTimeRow): string | undefined {
+  return row.kind === 'scenario' && isIncomparable(row) ? undefined : row.reason;
 }
 
 const MAX_CAUSES = 6;
@@ -195,11 +200,11 @@ export function causePhrases({
     ({ scenario, base, head }) =>
       phrase`${quoteName(scenario)}: ${formatShare(head)} of requests failed, ${formatShare(base)} before`,
   );
-  const compared = new Set(measurements.filter(isCompared).map(({ name }) => name));
+  const compared = new Set(measurements.filter(isCompared).map(({ experiment }) => experiment));
   const obstacles = measurements
     .filter(isUnjudged)
-    .map(({ name, verdict, reason = '' }) =>
-      verdict === 'incomparable' && compared.has(name)
+    .map(({ experiment: name, isIncomparable: isObstacle, reason = '' }) =>
+      isObstacle === true && compared.has(name)
         ? phrase`${quoteName(name)} is partly undecided: ${quote(reason)}`
         : phrase`${quoteName(name)} is undecided: ${quote(reason)}`,
     );
@@ -265,13 +270,8 @@ export function sideText({ id, others = [], commit, dirty }: Comparison['base'])
   return commit === undefined ? ids : `${ids} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
 }
 
-/** Spells out the stored label of a total, such as 'all GET', and replaces the generated name of a load. */
-export function showRowLabel(label: string): string {
-  return showUrlNumber(label.replace(/^all( [A-Z]+)?$/, '$& requests'));
-}
-
-/** Names a time, such as 'shop GET /orders p50'. @param isAlone whether no other scenario or benchmark is compared */
-export function measurementLabel({ name, metric, row, label = row }: Measurement, isAlone: boolean): string {
-  if (label !== undefined) return `${isAlone ? '' : `${name} `}${showRowLabel(label)}${metric.slice(metric.lastIndexOf(' '))}`;
-  return metric === 'median' ? name : `${name} ${metric}`;
+/** Names a row without its figure, such as 'shop GET /orders'. @param isAlone whether no other scenario or benchmark is compared */
+export function nameRow({ experiment, part }: RecordedRow, isAlone: boolean): string {
+  if (part === undefined) return experiment;
+  return isAlone ? part : `${experiment} ${part}`;
 }

@@ -12,7 +12,15 @@ import { plainDeep } from '../layout/text.ts';
 import { describeGaps, listFailures, listRemedies, outcomeBlock } from './answers.ts';
 import { byImportance, type Change, CHANGE_MARKS, changeSentence } from './change.ts';
 import { comparisonChanges, describeCount, findLeadingChange } from './comparison-changes.ts';
-import { causePhrases, correctnessTexts, openingOf, ratioText, sideText, speedText } from './comparison-format.ts';
+import {
+  causePhrases,
+  correctnessTexts,
+  isIncomparable,
+  openingOf,
+  ratioText,
+  sideText,
+  speedText,
+} from './comparison-format.ts';
 
 interface ColumnChange extends Change {
   /** The index of its comparison. */
@@ -95,9 +103,9 @@ export function sideBySideTable(comparisons: readonly Comparison[]): Table {
 
 function toCell(change: Change | undefined): MarkedCell {
   if (change === undefined) return { text: '–' };
-  const { head, ratio, quantity, direction, word } = change;
+  const { head, ratio, quantity, direction, row } = change;
   const size = ratio === undefined || quantity === 'failures' ? '' : ` (${ratioText(ratio)})`;
-  if (word === 'incomparable') return { text: `${head.text} (undecided)`, tone: 'faint' };
+  if (isIncomparable(row)) return { text: `${head.text} (undecided)`, tone: 'faint' };
   return { text: head.text + size, ...(direction !== 'open' && direction !== 'none' && CHANGE_MARKS[direction]) };
 }
 

@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import { compareRuns } from '../../../compare/recorded/compare.ts';
 import { findRegressions } from '../../../compare/trends/regressions.ts';
 import { trendsOf } from '../../../compare/trends/trends.ts';
-import { comparisonSchema } from '../../../result/documents/comparison.ts';
 import { trendsSchema } from '../../../result/documents/trends.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';
 import { packSamples } from '../../../result/parts/samples.ts';
@@ -17,6 +16,7 @@ import { renderComparisonPage } from '../../page/comparison-page.ts';
 import { renderTrendsPage } from '../../page/trends-page.ts';
 import { renderComparison } from './comparison-text.ts';
 import { renderTrends } from './trends-text.ts';
+import { asJson, checked } from '../../../compare/testing/documents.ts';
 
 const SAMPLE = sampleRun();
 const TERMINAL = { colour: false, width: 160 };
@@ -78,7 +78,7 @@ test.each([
   [{ failed: 100 }, 94, 'shop GET /orders: failures rose from 0% to 25.0%'],
   [{ failed: 5 }, 0, '`GET /orders` failures: 0% → 1.'],
 ])('compare begins with the change %j', (change, code, words) => {
-  const comparison = comparisonSchema.parse(compareRuns(runWith(), runWith(change)));
+  const comparison = checked(compareRuns(runWith(), runWith(change)));
   const text = renderComparison(comparison, { ...TERMINAL, all: true });
   expect(text.split('\n\n')[1]).toContain(words);
   expect(text).not.toMatch(/default|function|baseline| faster$/m);
@@ -134,7 +134,7 @@ test('the comment has one row for a slower request, and the page counts failed r
 test('a result without rows is compared by its histograms, under the ids of earlier releases', () => {
   const older = runWith();
   Object.assign(older.scenarios[0] as object, { requests: undefined, flows: undefined, calls: undefined, network: undefined });
-  const { measurements, onlyInBase, onlyInHead } = compareRuns(older, runWith({ ms: 150 }));
+  const { measurements, onlyInBase, onlyInHead } = asJson(compareRuns(older, runWith({ ms: 150 })));
   expect([...onlyInBase, ...onlyInHead]).toEqual([]);
   expect(measurements.find(({ metric }) => metric === 'default GET /orders p50')?.verdict).toBe('slower');
   expect(measurements.find(({ metric }) => metric === 'default function baseline p50')?.row).toBe('iterations');
@@ -180,7 +180,7 @@ test('loads of one fixed request each have their own queries', () => {
     });
     return run;
   };
-  const { requests = [], uncounted } = compareRuns(withFixedLoads(1), withFixedLoads(21));
+  const { requests = [], uncounted } = asJson(compareRuns(withFixedLoads(1), withFixedLoads(21)));
   expect(requests.filter(({ verdict }) => verdict === 'more')).toMatchObject([{ label: 'GET /orders', base: 1, head: 21 }]);
   expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(
     new Set(['all', 'all GET', 'GET /orders', 'GET /price']),
@@ -228,7 +228,7 @@ test.for([
   [9, 12, /^(?!.*queries).*✓ no regression/s],
   [12, 9, /^(?!.*queries).*✓ no regression/s],
 ])('compare judges a loop in %i and then in %i of 21 requests', ([before, after, expected]) => {
-  const comparison = comparisonSchema.parse(compareRuns(runWithLoops(before), runWithLoops(after)));
+  const comparison = checked(compareRuns(runWithLoops(before), runWithLoops(after)));
   expect(renderComparison(comparison, TERMINAL)).toMatch(expected);
 });
 
@@ -263,12 +263,12 @@ test.for([
   [16, 36, /CPU time of api.*undecided/],
   [0.2, 1.9, /^(?!.*CPU time)/s],
 ])("compare shows a survey's CPU time of %d and %d ms", ([before, after, expected]) => {
-  const comparison = comparisonSchema.parse(compareRuns(runWithSurvey(before), runWithSurvey(after)));
+  const comparison = checked(compareRuns(runWithSurvey(before), runWithSurvey(after)));
   expect(renderComparison(comparison, TERMINAL)).toMatch(expected);
 });
 
 test('queries that were not seen are no improvement', () => {
-  const { requests } = compareRuns(runWithSurvey(1, {}, 21), runWithSurvey(1, { notSeen: ['statements', 'rows'] }, 0));
+  const { requests } = asJson(compareRuns(runWithSurvey(1, {}, 21), runWithSurvey(1, { notSeen: ['statements', 'rows'] }, 0)));
   expect(requests.map(({ quantity }) => quantity)).not.toContain('statements');
 });
 

@@ -1,10 +1,8 @@
-// Words the verdict and the values of a row.
+// Words the verdict of a row.
 
-import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { type ComparedRow, markLowerBound, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
-import { formatCost } from '../../../result/parts/costs.ts';
+import type { Measure, MeasuredRow } from '../../../result/documents/rows.ts';
 import { QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
-import { quantityText } from './comparison-format.ts';
+import type { ComparedRow, RecordedRow } from '../../../result/documents/recorded-rows.ts';
 
 interface ChangeWords {
   readonly worse: string;
@@ -12,6 +10,8 @@ interface ChangeWords {
 }
 
 const TIME_WORDS: ChangeWords = { worse: 'slower', better: 'faster' };
+const PLAIN_WORDS: ChangeWords = { worse: 'worse', better: 'better' };
+const COST_WORDS: ChangeWords = { worse: 'higher cost', better: 'lower cost' };
 const MEMORY_WORDS: ChangeWords = { worse: 'more memory', better: 'less memory' };
 const MEASURE_WORDS: Partial<Record<Measure, ChangeWords>> = {
   failures: QUANTITY_WORDS.failures,
@@ -22,9 +22,15 @@ const MEASURE_WORDS: Partial<Record<Measure, ChangeWords>> = {
   instructions: { worse: 'more work', better: 'less work' },
   growth: { worse: 'more growth', better: 'less growth' },
   stall: { worse: 'longer stall', better: 'shorter stall' },
-  cost: { worse: 'higher cost', better: 'lower cost' },
+  cost: COST_WORDS,
   limit: { worse: 'broken threshold', better: 'kept threshold' },
 };
+
+/** Whether a row is listed for a change that is within its limit. */
+export function isSmallChange(row: ComparedRow): boolean {
+  if (row.verdict !== 'same') return false;
+  return row.type === 'count' || row.type === 'step' || (row.type === 'recorded count' && row.hasMoved === true);
+}
 
 /** Returns the verdict, worded for its measure, such as 'more memory' or 'fewer calls'. */
 export function wordText(row: ComparedRow): string {
@@ -33,27 +39,39 @@ export function wordText(row: ComparedRow): string {
   if (row.verdict === 'slower') return chooseWords(row).worse;
   if (row.verdict === 'faster') return chooseWords(row).better;
   if (row.verdict !== 'same') return row.verdict;
-  // Counts and the memory of a service are listed only if they changed.
-  if (row.type === 'count') return row.head < row.base ? chooseWords(row).better : SMALL_CHANGE;
-  return row.measure === 'resident' ? SMALL_CHANGE : 'same';
+  switch (row.type) {
+    case 'count':
+    case 'recorded count':
+      if (!isSmallChange(row)) return 'same';
+      return row.head < row.base ? chooseWords(row).better : SMALL_CHANGE;
+    case 'step':
+      return SMALL_CHANGE;
+    case 'recorded cost':
+      return 'no clear change';
+    default:
+      // The memory of a service is listed only if it changed.
+      return row.type === 'timed' && row.measure === 'resident' ? SMALL_CHANGE : 'same';
+  }
 }
 
-function chooseWords(row: MeasuredRow): ChangeWords {
-  if (row.type === 'count') return QUANTITY_WORDS[row.counted.quantity];
-  if (row.type === 'plan') return { ...TIME_WORDS, worse: `lost ${row.plan.lost}` };
-  return MEASURE_WORDS[row.measure] ?? (row.unit === 'bytes' ? MEMORY_WORDS : TIME_WORDS);
-}
-
-/** Formats the value of one side. */
-export function sideText(row: MeasuredRow, side: 'base' | 'head', value: number | undefined): string {
-  if (row.type === 'limit') return row.brokenLimit[side];
-  return row.type === 'cost' ? markLowerBound(row, side, valueText(row, value)) : valueText(row, value);
-}
-
-export function valueText({ type, unit, figure, measure }: MeasuredRow, value: number | undefined): string {
-  if (value === undefined) return '–';
-  if (type === 'cost') return formatCost(value, unit);
-  if (type === 'plan') return formatCount(value);
-  if (unit === 'percent') return formatShare(value / 100);
-  return quantityText({ unit, metric: figure }, measure === 'calls' ? Number(value.toFixed(1)) : value);
+function chooseWords(row: MeasuredRow | RecordedRow): ChangeWords {
+  switch (row.type) {
+    case 'count':
+      return QUANTITY_WORDS[row.counted.quantity];
+    case 'recorded count':
+      return QUANTITY_WORDS[row.figure];
+    case 'plan':
+      return { ...TIME_WORDS, worse: `lost ${row.plan.lost}` };
+    case 'recorded cost':
+      return row.isOwnCounter === true ? { worse: 'rose', better: 'fell' } : PLAIN_WORDS;
+    case 'step':
+      if (!row.isRecent) return PLAIN_WORDS;
+      if (row.quantity !== undefined) return QUANTITY_WORDS[row.quantity];
+      return row.isCost ? COST_WORDS : PLAIN_WORDS;
+    case 'recorded time':
+    case 'survey':
+      return TIME_WORDS;
+    default:
+      return MEASURE_WORDS[row.measure] ?? (row.unit === 'bytes' ? MEMORY_WORDS : TIME_WORDS);
+  }
 }

@@ -7,24 +7,22 @@ import { findRecentStep } from '../../../compare/trends/plain-step.ts';
 import { judgeRecordedCost } from '../../../compare/figures/cost-rule.ts';
 import { compareRecorded } from '../../../compare/figures/request-counts.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
-import { formatCost } from '../../../result/parts/costs.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
-import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
-import { trendValueText } from './trend-format.ts';
+import { type Change, QUANTITY_WORDS } from './change.ts';
+import { describeRow } from './describe-row.ts';
+import type { StepRow } from '../../../result/documents/recorded-rows.ts';
+
+const RECENT_RISE = { verdict: 'slower', isRecent: true } as const;
 
 /** Returns the changes of level, and the counts that jumped in the latest result. With --since, earlier changes are folded. */
 export function trendChanges({ series, since }: Trends): Change[] {
   return series.flatMap((trend, index) => {
     const steps = (trend.changes ?? []).map(({ at }, change): Change => {
-      const direction = judgeStep(trend, change);
+      const [base, head] = levelsAround(trend, change);
+      const verdict = judgeStep(trend, change);
       const isGated = since?.regressions.some((each) => each.series === index && each.change === change);
-      return {
-        ...describeStep(trend, at, levelsAround(trend, change)),
-        direction,
-        note: compareStep(trend, change)?.reason,
-        word: direction === 'small' ? SMALL_CHANGE : direction,
-        isFolded: !(isGated ?? direction !== 'small'),
-      };
+      const step = describeStep(trend, at, { base, head, verdict, isRecent: false }, compareStep(trend, change)?.reason);
+      return { ...step, isFolded: !(isGated ?? verdict !== 'same') };
     });
     return [...steps, ...findLatestJump(trend)];
   });
@@ -37,46 +35,53 @@ export function findLatestJump(trend: Trend): Change[] {
   if (quantity === undefined) return findTimeJump(trend);
   if (points.length < 2) return [];
   const { base, head, verdict, reason } = compareRecorded(quantity, points.slice(-2, -1), points.slice(-1));
-  if (verdict !== 'more') return [];
+  if (verdict !== 'slower') return [];
   const note = `only the latest result shows it${reason === undefined ? '' : `, ${reason}`}`;
-  const step = describeStep(trend, points.length - 1, [base, head]);
-  return [{ ...step, direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note, isFolded: false }];
+  return [describeStep(trend, points.length - 1, { base, head, ...RECENT_RISE }, note)];
 }
 
 function findTimeJump(trend: Trend): Change[] {
   const at = findRecentStep(trend);
   if (at === undefined) return [];
   const values = trend.points.map(({ value }) => value);
-  const levels = [medianOf(values.slice(trend.changes?.at(-1)?.at, at)), medianOf(values.slice(at))] as const;
+  const levels = { base: medianOf(values.slice(trend.changes?.at(-1)?.at, at)), head: medianOf(values.slice(at)) };
   const later = values.length - at;
   const note = `only the latest ${later === 1 ? 'result shows' : `${later} results show`} it`;
-  return [{ ...describeStep(trend, at, levels), direction: 'worse', word: 'worse', note, isFolded: false }];
+  return [describeStep(trend, at, { ...levels, ...RECENT_RISE }, note)];
 }
 
 /** The cost is held against the highest of its earlier results, because the next result may differ as much as they did. */
 function findCostJump(trend: Trend, cost: NonNullable<Trend['cost']>): Change[] {
   const earlier = trend.points.slice(trend.changes?.at(-1)?.at ?? 0).map(({ value }) => value);
   const latest = earlier.pop();
-  if (latest === undefined || earlier.length === 0 || judgeRecordedCost(cost, Math.max(...earlier), latest) !== 'worse')
+  if (latest === undefined || earlier.length === 0 || judgeRecordedCost(cost, Math.max(...earlier), latest) !== 'slower')
     return [];
-  const step = describeStep(trend, trend.points.length - 1, [medianOf(earlier), latest]);
-  return [{ ...step, direction: 'worse', word: 'higher cost', note: 'only the latest result shows it', isFolded: false }];
+  const levels = { base: medianOf(earlier), head: latest };
+  return [describeStep(trend, trend.points.length - 1, { ...levels, ...RECENT_RISE }, 'only the latest result shows it')];
 }
 
-function describeStep(trend: Trend, at: number, [before, after]: readonly [number, number]) {
+function describeStep(
+  trend: Trend,
+  at: number,
+  step: Pick<StepRow, 'base' | 'head' | 'verdict' | 'isRecent'>,
+  note?: string,
+): Change {
   const { unit, metric, quantity, points, cost } = trend;
-  const show = (value: number) => ({ value, text: cost ? formatCost(value, unit) : trendValueText(unit, value, metric) });
   const figure = quantity === undefined ? '' : QUANTITY_WORDS[quantity].figure;
-  return {
-    name: trendName({ ...trend, label: trend.label?.replace(new RegExp(` ${figure}$`), '') }),
+  const name = trendName({ ...trend, label: trend.label?.replace(new RegExp(` ${figure}$`), '') });
+  const since = points[at]?.commit?.slice(0, 7) ?? points[at]?.id ?? '';
+  const row: StepRow = {
+    type: 'step',
+    experiment: name,
     figure,
+    metric,
+    unit,
     quantity,
     isCost: cost !== undefined,
-    base: show(before),
-    head: show(after),
-    ratio: before === 0 ? undefined : after / before,
-    statistics: { since: points[at]?.commit?.slice(0, 7) ?? points[at]?.id ?? '' },
+    since,
+    ...step,
   };
+  return { ...describeRow(row), name, figure, note, statistics: { since }, isFolded: false };
 }
 
 export function trendsOutcome(trends: Trends): Opening {

@@ -4,12 +4,11 @@ import { formatCount } from '../../../../runtime/numbers.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
 import {
   type Acceptance,
-  type ComparedRow,
+  type GateRow,
   isJudged,
+  isMeasured,
   type JudgedRow,
-  type MeasuredRow,
   type RowLabel,
-  shownValues,
 } from '../../../result/documents/rows.ts';
 import { showFigure, showUrlNumber } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
@@ -17,27 +16,16 @@ import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verd
 import { type Change, changeText } from '../comparison/change.ts';
 import { intervalText, remarkText, shownRounds } from './gate-format.ts';
 import { askAbout, COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
-import { sideText, valueText, wordText } from '../comparison/row-words.ts';
+import { describeRow, formatValue } from '../comparison/describe-row.ts';
 
 export interface GateChange extends Change {
-  readonly subject: JudgedRow;
+  readonly row: JudgedRow;
   /** The row's question, if it keeps the gate from passing. */
   readonly blocking: BlockingQuestion | undefined;
 }
 
-const DIRECTIONS = {
-  slower: 'worse',
-  failed: 'failed',
-  accepted: 'accepted',
-  faster: 'better',
-  undecided: 'open',
-  same: 'none',
-} as const;
-
-const NO_VALUE = { value: undefined, text: '–' };
-
 /** Whether a reviewer can ignore this benchmark or scenario: it is unchanged, or undecided but not much slower. */
-export function isQuiet(row: ComparedRow): boolean {
+export function isQuiet(row: GateRow): boolean {
   if (row.type === 'skipped') return true;
   if (row.verdict === 'same') return row.type !== 'count';
   return row.verdict === 'undecided' && row.harmless === true;
@@ -55,45 +43,27 @@ export function gateChanges(gate: Gate): GateChange[] {
     const isOvertaken = overtaken === true && (kind === 'scenario' || suspected !== true);
     const isBesideThePoint = verdict === 'undecided' && (blocking === undefined || (hasRegression && suspected !== true));
     return {
-      subject,
       blocking,
       ...nameSubject(subject),
       ...describeRow(subject),
+      statistics: describeStatistics(subject),
+      note: describeRemarks(subject),
       isFolded: (isQuiet(subject) && blocking === undefined) || isOvertaken || isBesideThePoint,
     };
   });
 }
 
-function describeRow(row: JudgedRow): Omit<Change, 'name' | 'figure' | 'isFolded'> {
-  const direction = row.type === 'count' && row.verdict === 'same' ? 'small' : DIRECTIONS[row.verdict];
-  const judgement = { direction, word: wordText(row), note: remarkText(row) } as const;
-  if (row.type === 'unmeasured') return { ...judgement, base: NO_VALUE, head: NO_VALUE, ratio: undefined };
-  const { base, head, ratio } = shownValues(row);
-  return {
-    ...judgement,
-    ...(row.acceptance && { note: [acceptanceText(row.acceptance), judgement.note].filter(Boolean).join('; ') }),
-    quantity: findQuantity(row),
-    isCost: row.type === 'cost',
-    isTotal: row.type === 'timed' && row.isTotal === true,
-    base: { value: base, text: sideText(row, 'base', base) },
-    head: { value: head, text: sideText(row, 'head', head) },
-    ratio,
-    statistics: describeStatistics(row),
-    causes: row.causes,
-  };
+function describeRemarks(row: JudgedRow): string | undefined {
+  const accepted = isMeasured(row) && row.acceptance !== undefined ? acceptanceText(row.acceptance) : undefined;
+  return [accepted, remarkText(row)].filter(Boolean).join('; ') || undefined;
 }
 
-function findQuantity(row: MeasuredRow): Change['quantity'] {
-  if (row.type === 'count') return row.counted.quantity;
-  return row.measure === 'failures' ? 'failures' : undefined;
-}
-
-function describeStatistics(row: MeasuredRow): Record<string, string> {
+function describeStatistics(row: JudgedRow): Record<string, string> {
   switch (row.type) {
     case 'count':
-      return { limit: valueText(row, Math.floor(row.counted.limit)) };
+      return { limit: formatValue(row, Math.floor(row.counted.limit)) };
     case 'cost':
-      return { limit: valueText(row, row.cost.limit) };
+      return { limit: formatValue(row, row.cost.limit) };
     case 'instructions':
     case 'sized':
       return { interval: '–', rounds: String(row.rounds.length) };
@@ -125,7 +95,7 @@ export function reasonsBeyondRows(gate: Gate): string[] {
 /** The name of the rows that sum up the only scenario, whose own name would look like that of a service. */
 export const WHOLE_LOAD = 'whole load';
 
-type NamedSubject = RowLabel & Pick<ComparedRow, 'kind'>;
+type NamedSubject = RowLabel & Pick<GateRow, 'kind'>;
 
 /** Names figures for a sentence as the table does, such as 'GET /orders queries'. */
 export function makeLabeller(subjects: readonly NamedSubject[], scenarios?: readonly { readonly name: string }[]) {

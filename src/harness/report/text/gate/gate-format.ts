@@ -8,7 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import type { Gate, GatedScenario } from '../../../result/documents/gate.ts';
 import {
   type ClusterCostRow,
-  type ComparedRow,
+  type GateRow,
   findRatioToAccept,
   type GateRatios,
   isJudged,
@@ -52,7 +52,7 @@ function describeTendency(subject: JudgedRow): string | undefined {
     : `probably not slower by more than ${formatPercent(findMargin([subject]))}`;
 }
 
-function isTime(row: ComparedRow): row is TimedRow {
+function isTime(row: GateRow): row is TimedRow {
   return row.type === 'timed' && row.measure === 'time';
 }
 
@@ -73,7 +73,7 @@ export function shownRounds({ first, rerun, refuted }: TimedRow): GateRatios {
   return (refuted && rerun) ?? first;
 }
 
-function bySeriousness(subjects: readonly ComparedRow[]): ComparedRow[] {
+function bySeriousness(subjects: readonly GateRow[]): GateRow[] {
   return subjects.toSorted((a, b) => ROW_VERDICTS.indexOf(a.verdict) - ROW_VERDICTS.indexOf(b.verdict));
 }
 
@@ -91,7 +91,7 @@ export function gateCounts({ subjects }: Gate): string[] {
 const MIN_MARGIN = 0.2;
 
 /** Returns the share by which the undecided rows that pass may be slower. No interval of theirs reaches further. */
-export function findMargin(subjects: readonly ComparedRow[]): number {
+export function findMargin(subjects: readonly GateRow[]): number {
   const margins = subjects
     .filter((row) => row.verdict === 'undecided' && row.harmless === true)
     .map((row) => {
@@ -152,11 +152,11 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
-function isCounted({ type }: ComparedRow): boolean {
+function isCounted({ type }: GateRow): boolean {
   return type === 'count' || type === 'cost' || type === 'plan';
 }
 
-function isSkipped({ type }: ComparedRow): boolean {
+function isSkipped({ type }: GateRow): boolean {
   return type === 'skipped';
 }
 
@@ -229,7 +229,7 @@ export function methodText(gate: Gate, isBrief = false): string {
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
   const isCountsOnly = gate.scenarios?.some(({ countsOnly }) => countsOnly) === true;
   const timed = listTimed(gate).filter(({ kind }) => !(isCountsOnly && kind === 'scenario'));
-  const has = (kind: ComparedRow['kind']) => timed.some((each) => each.kind === kind);
+  const has = (kind: GateRow['kind']) => timed.some((each) => each.kind === kind);
   return [
     ...(gate.counting === undefined
       ? []

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Gate } from '../../../result/documents/gate.ts';
-import type { ComparedRow, GateRatios } from '../../../result/documents/rows.ts';
+import type { GateRow, GateRatios } from '../../../result/documents/rows.ts';
 import { renderGateJunit } from '../../formats/gate-junit.ts';
 import { renderGatePage } from '../../page/gate-page.ts';
 import { renderGateMarkdown } from '../../formats/gate-markdown.ts';
@@ -70,8 +70,8 @@ test.each([
 
 function tableOf(width: number, ...ids: string[]): string[] {
   const gate = sampleGate();
-  const same = gate.subjects.find(({ verdict }) => verdict === 'same') as ComparedRow;
-  const subjects = ids.map((id): ComparedRow => {
+  const same = gate.subjects.find(({ verdict }) => verdict === 'same') as GateRow;
+  const subjects = ids.map((id): GateRow => {
     const rate = { unit: 'per second', base: 2_858_805_000, head: 999_700, first: { ...same.first, ratio: 0.00035 } } as const;
     const [experiment, figure = ''] = id.split(/ (?=B\/s$)/);
     return { ...same, kind: 'command', id, experiment, figure, ...(figure && rate) };
@@ -233,7 +233,7 @@ test('a query that fails its route is not also listed among the changes that pas
     figure: 'rows',
     verdict: 'same',
     counted,
-  } as ComparedRow;
+  } as GateRow;
   expect(serviceScreen({ subjects: [rows] })).toContain('do not fail the gate');
   expect(serviceScreen({ subjects: [MORE_QUERIES, rows] })).not.toContain('do not fail the gate');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { concludeGate } from '../../../gate/gate-verdict.ts';
 import { accept, acceptCount } from '../../../gate/lists/accepted.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
-import type { Acceptance, ComparedRow } from '../../../result/documents/rows.ts';
+import type { Acceptance, GateRow } from '../../../result/documents/rows.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { sampleServiceGate } from '../testing/sample-gate.ts';
 import { renderGate } from './gate-text.ts';
@@ -23,7 +23,7 @@ test.each([
 });
 
 test('the entry that the gate suggests for a slower URL has its route, and accepts no other URL', () => {
-  const [slower] = sampleServiceGate().subjects as [ComparedRow];
+  const [slower] = sampleServiceGate().subjects as [GateRow];
   const subjects = ['/orders', '/cart'].map((path, at) => ({
     ...slower,
     id: `shop url${at + 1}: GET p50`,
@@ -48,7 +48,7 @@ test('the entry that the gate suggests for a gap accepts it, and no screen has t
 });
 
 test("the entry that the gate suggests for a worker's queries accepts them", () => {
-  const [, count] = sampleServiceGate().subjects as [ComparedRow, ComparedRow];
+  const [, count] = sampleServiceGate().subjects as [GateRow, GateRow];
   const subject = { ...count, id: 'shop jobs of worker statements' };
   const benchmark = suggested(concludeGate({ ...sampleServiceGate(), subjects: [subject] }));
   expect(benchmark).toBe('shop jobs of worker queries');

@@ -2,7 +2,7 @@
 // lists also accept the id without it.
 
 import type { Gate } from '../../../result/documents/gate.ts';
-import type { ComparedRow } from '../../../result/documents/rows.ts';
+import type { GateRow } from '../../../result/documents/rows.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { isGeneratedLoad, showFigure, showId } from '../../../result/shown-names.ts';
 import { idWithPath, findAskedRoute, isNamedBy, printRouteId, spellRoute } from '../../../result/routes/gate-names.ts';
@@ -30,7 +30,7 @@ export function makeIdShortener(gate: Gate): (text: string) => string {
  * Names a scenario's figure for accepted.json. A compose file's scenario is named after its folder, which may differ in CI. So the
  * only scenario is left out, where the entry works without it.
  */
-export function suggestEntryName(gate: Gate, subject: ComparedRow): string {
+export function suggestEntryName(gate: Gate, subject: GateRow): string {
   const id = idWithPath(subject);
   const name = showFigure(makeIdShortener(gate)(id));
   const withoutScenario = name.slice(subject.experiment.length + 1);

@@ -1,7 +1,7 @@
 // A gate that has one of everything that its report can show.
 
 import { type Gate, GATE_VERSION, gateSchema } from '../../../result/documents/gate.ts';
-import { comparedRow, type CountRow, type TimedRow } from '../../../result/documents/rows.ts';
+import { gateRow, type CountRow, type TimedRow } from '../../../result/documents/rows.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { answerGate } from '../../../verdict/gate-questions.ts';
 import { regressionWords } from '../gate/gate-format.ts';
@@ -31,7 +31,7 @@ export function sampleRow(
     seconds: 8,
     ...more,
   };
-  comparedRow.parse(row);
+  gateRow.parse(row);
   return row;
 }
 

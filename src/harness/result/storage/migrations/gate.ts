@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type Gate, GATE_VERSION, gateSchema } from '../../documents/gate.ts';
-import type { ComparedRow, RowLabel } from '../../documents/rows.ts';
+import type { GateRow, RowLabel } from '../../documents/rows.ts';
 import { nameQuestion, plannedQuestion } from '../../parts/questions.ts';
 import { withoutFormerNames } from './former-names.ts';
 
@@ -66,7 +66,7 @@ function migrateRow(stored: StoredRow): unknown {
   }
 }
 
-function findType(row: StoredRow): ComparedRow['type'] {
+function findType(row: StoredRow): GateRow['type'] {
   if (row['unaffected'] === true) return 'skipped';
   if (row['base'] === undefined) return row['singleRequests'] === undefined ? 'timed' : 'unmeasured';
   if (row.measure === 'instructions') return 'instructions';
@@ -79,7 +79,7 @@ function findType(row: StoredRow): ComparedRow['type'] {
   return row['singleRequests'] === undefined ? 'timed' : 'requests';
 }
 
-function splitId(row: StoredRow, type: ComparedRow['type']): RowLabel {
+function splitId(row: StoredRow, type: GateRow['type']): RowLabel {
   const { kind, id, question, counted, cost, plan, brokenLimit } = row;
   // The names of other runners may have spaces.
   const experiment = kind === 'command' ? id.replace(/ (\S+\/(s|op)|bytes)$/, '') : id.replace(/ .*/s, '');

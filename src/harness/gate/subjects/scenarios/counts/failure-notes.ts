@@ -1,13 +1,13 @@
 // The times may take minutes, so the gate prints the counts that fail it at once.
 
 import { makeLabeller } from '../../../../report/text/gate/gate-changes.ts';
-import { type ComparedRow, isMeasured } from '../../../../result/documents/rows.ts';
+import { type GateRow, isMeasured } from '../../../../result/documents/rows.ts';
 import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
 import { worseText } from '../../../../verdict/gate-questions.ts';
 
 /** Returns the lines to print before the rounds. Empty if no count fails the gate. */
 export function describeFailedCounts(
-  counts: readonly ComparedRow[],
+  counts: readonly GateRow[],
   scenarios: readonly { readonly name: string }[],
   rules: GateRules,
 ): string[] {

@@ -8,7 +8,7 @@ import { sum } from '../../../../../runtime/sum.ts';
 import { describeRisen } from '../../../../compare/figures/compare-samples.ts';
 import { mannWhitney } from '../../../../compare/statistics/mann-whitney.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import type { ComparedRow, RequestsRow } from '../../../../result/documents/rows.ts';
+import type { GateRow, RequestsRow } from '../../../../result/documents/rows.ts';
 import { listMeasured, listOwnCpuMs } from '../../../../survey/route-code.ts';
 import { DISMISSING_REQUESTS } from '../../../../compare/figures/compare-samples.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
@@ -45,7 +45,7 @@ export interface CpuSuspect extends ComparedCpu {
 export function findCpuSuspects(
   scenario: string,
   routes: readonly CountedRoute[],
-  judged: readonly ComparedRow[],
+  judged: readonly GateRow[],
   thresholds: readonly Threshold[],
   roughRoutes = routes,
 ): CpuSuspect[] {
@@ -70,14 +70,14 @@ export function findCpuSuspects(
 /** Returns undefined if one of the `worse` rows covers this CPU time. */
 function findRule(
   { scenario, route, service }: { readonly scenario: string; readonly route: CountedRoute; readonly service: string },
-  worse: readonly ComparedRow[],
+  worse: readonly GateRow[],
   thresholds: readonly Threshold[],
 ): Pick<CpuSuspect, 'identity' | 'factor'> | undefined {
   const name = nameRoute(scenario, route);
   const figure = `CPU time of ${service}`;
   const ofTime = makeId(scenario, `${route.load}:`, route.operation, 'p50');
   const ofService = makeId(scenario, `${service}: CPU time per request`);
-  const covers = ({ id, question, verdict }: ComparedRow): boolean =>
+  const covers = ({ id, question, verdict }: GateRow): boolean =>
     question?.name === name || id === ofTime || (id === ofService && verdict === 'accepted');
   if (worse.some(covers)) return undefined;
   const identity = nameOwnedRow(toRouteOwner(scenario, route), figure);

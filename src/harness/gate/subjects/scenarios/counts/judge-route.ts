@@ -4,7 +4,7 @@
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import type { Edge } from '../../../../links/call-report.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
-import type { ComparedRow, CountRow } from '../../../../result/documents/rows.ts';
+import type { GateRow, CountRow } from '../../../../result/documents/rows.ts';
 import { TOTALS } from '../../../lists/count-limits.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
 import { type RowOwner, toRouteOwner } from '../scenario-rows.ts';
@@ -73,7 +73,7 @@ export function judgeRoute(route: CountedRoute, context: CountContext, judging: 
 }
 
 /** Whether a count has risen beyond its default limit, even if thresholds.json allows that. */
-export function isLargeRise(row: ComparedRow): boolean {
+export function isLargeRise(row: GateRow): boolean {
   return row.type === 'count' && !isOpen(row) && row.head > countLimit(row.counted.quantity, row.base);
 }
 

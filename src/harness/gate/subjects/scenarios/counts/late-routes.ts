@@ -13,7 +13,7 @@ import { planForOpenRoutes, SHORT_PASS } from './count-plan.ts';
 import type { PassBatch, PassPlan } from './play-pass.ts';
 import type { RoundProgress } from '../../../../survey/round-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
-import { type ComparedRow, isJudged } from '../../../../result/documents/rows.ts';
+import { type GateRow, isJudged } from '../../../../result/documents/rows.ts';
 
 export interface LateRoute {
   /** The name in its questions. */
@@ -32,7 +32,7 @@ export interface LateCounting {
 }
 
 interface CountAnswers extends Pick<JudgedCounts, 'questions'> {
-  readonly changes: readonly ComparedRow[];
+  readonly changes: readonly GateRow[];
 }
 
 type FirstCounts = CountAnswers & Pick<JudgedCounts, 'routes'>;

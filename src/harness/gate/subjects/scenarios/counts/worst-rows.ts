@@ -2,12 +2,12 @@
 
 import { known } from '../../../../../runtime/assert.ts';
 import { selectLargest } from '../../../../compare/figures/count-rule.ts';
-import { type ComparedRow, findRatio, isMeasured, type JudgedRow, type RowVerdict } from '../../../../result/documents/rows.ts';
+import { type GateRow, findRatio, isMeasured, type JudgedRow, type RowVerdict } from '../../../../result/documents/rows.ts';
 
 const WORST_FIRST: readonly RowVerdict[] = ['slower', 'undecided', 'faster', 'same'];
 
 /** Whether a row of counts shows a rise beyond its limit, be it certain or not. */
-export function isFlagged({ verdict }: ComparedRow): boolean {
+export function isFlagged({ verdict }: GateRow): boolean {
   return verdict === 'slower' || verdict === 'undecided';
 }
 

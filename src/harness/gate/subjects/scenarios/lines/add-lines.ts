@@ -5,7 +5,7 @@ import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { GateCause, IssuingLine } from '../../../../result/documents/causes.ts';
-import { type ComparedRow, isMeasured } from '../../../../result/documents/rows.ts';
+import { type GateRow, isMeasured } from '../../../../result/documents/rows.ts';
 import { areProfilesOff } from '../../../../run/steps/with-profiler.ts';
 import { findCallSites } from '../../../../survey/call-sites.ts';
 import { followPlan } from '../../../../survey/round-plan.ts';
@@ -48,10 +48,10 @@ export function toLineSource({ experiment, routes = {} }: CountedScenario, { onS
 
 /** Returns the subjects with lines, and adds lines to the scenario's new routes. Its systems must have stopped. */
 export async function addLines(
-  subjects: readonly ComparedRow[],
+  subjects: readonly GateRow[],
   source: LineSource,
   context: GateContext,
-): Promise<readonly ComparedRow[]> {
+): Promise<readonly GateRow[]> {
   const { trees, clock, signal } = context;
   if (!existsSync(trees.head.folder)) return subjects;
   let profiled: ProfiledHead | undefined;
@@ -80,7 +80,7 @@ export async function addLines(
     return located;
   };
   for (const route of source.routes?.addedRoutes ?? []) route.findings = await locate(route.findings);
-  const withLines: ComparedRow[] = [];
+  const withLines: GateRow[] = [];
   for (const subject of subjects) {
     const isWanted = isMeasured(subject) && subject.verdict === 'slower' && subject.experiment === makeId(source.id);
     if (!isWanted || subject.causes === undefined) withLines.push(subject);

@@ -4,7 +4,7 @@ import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../../telemetry/statement-names.ts';
 import { readSqlShape } from '../../../../links/protocols/sql-shape.ts';
 import type { GateCause, PlanChange } from '../../../../result/documents/causes.ts';
-import type { ComparedRow, PlanRow } from '../../../../result/documents/rows.ts';
+import type { GateRow, PlanRow } from '../../../../result/documents/rows.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { planKey } from '../../../../result/plans/statement-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
@@ -32,7 +32,7 @@ const MAX_CAUSES = 3;
 const MAX_NOTED = 3;
 
 /** @param counts the rows of the counts */
-export function judgePlans(scenario: string, readings: PassReadings, counts: readonly ComparedRow[]): JudgedPlans {
+export function judgePlans(scenario: string, readings: PassReadings, counts: readonly GateRow[]): JudgedPlans {
   const compared = compareStatements(listSentStatements(readings.base), listSentStatements(readings.head));
   const risen = counts.flatMap((row) => (row.type === 'count' && row.verdict === 'slower' ? row.counted : []));
   // A second row for the same rows would need a second entry in accepted.json.
