@@ -263,7 +263,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
   test('panels show what the harness counted, to the last operation', async () => {
     const last = async (panel: string) => (await shown('harness.json', panel)).at(-1)?.value;
     const { ok, dropped } = result.totals;
-    const failed = result.errors.reduce((sum, { count }) => sum + count, 0);
+    const failed = result.failures.reduce((sum, { count }) => sum + count, 0);
     expect(failed).toBeGreaterThan(0);
     // A time range that ends before the run does has the same figure.
     expect((await shown('harness.json', 'Failed'))[0]?.value).toBe(failed);
@@ -312,7 +312,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       (await checkStack({ ...result, ...changed }, { ...stack, ...other })).flatMap(({ what, isRight }) =>
         isRight ? [] : [what],
       );
-    expect(await wrongOnes({ totals: { ...result.totals, ok: result.totals.ok + 1 }, errors: [] })).toEqual([
+    expect(await wrongOnes({ totals: { ...result.totals, ok: result.totals.ok + 1 }, failures: [] })).toEqual([
       'Succeeded',
       'Failed',
     ]);

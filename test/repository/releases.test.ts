@@ -17,10 +17,9 @@ import { readThresholds } from '../../src/harness/gate/lists/thresholds.ts';
 import { readValidations } from '../../src/harness/gate/validation/validation.ts';
 import { readChecked } from '../../src/harness/result/storage/checked-json.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
-import { detailsSchema } from '../../src/harness/result/documents/details.ts';
+import { storedDetailsSchema, storedResilienceSchema } from '../../src/harness/result/storage/migrations/resilience.ts';
 import { huntSchema } from '../../src/harness/result/documents/hunt.ts';
 import { instructionsValidationSchema } from '../../src/harness/result/documents/instructions-validation.ts';
-import { resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
 import { loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
@@ -83,7 +82,7 @@ describe.each(RELEASES)('the release %s', (release) => {
   test.each(['utf8', 'utf16le'] as const)('its run opens whole, also as %s with a byte order mark', async (encoding) => {
     const saved = join(folder, 'saved.json');
     writeFileSync(saved, `\uFEFF${readFileSync(join(run, 'run.json'), 'utf8')}`, encoding);
-    expect(JSON.parse(await printed('report', saved, '--json'))).toEqual(readJson(join(run, 'run.json')));
+    expect(JSON.parse(await printed('report', saved, '--json'))).toEqual(await readRun(run));
   });
 
   test('its run has a summary, a page, metrics and a history that can be checked', async () => {
@@ -152,7 +151,7 @@ test.each([
   ['route-never-recovered', 'passed (exit code 0)'],
 ])('the run %s of 9e08637b opens whole, and keeps its recorded verdict', async (name, verdict) => {
   const path = join(ROOT, 'releases', '9e08637b', 'verdicts', `${name}.json`);
-  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
+  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(await readRun(path));
   expect(await printed('report', path)).toContain(verdict);
 });
 
@@ -168,7 +167,7 @@ test.each([
   ['c125532ff/urls/webhook', 'passed (exit code 0)'],
 ])('the run %s opens whole', async (name, text) => {
   const path = join(ROOT, 'releases', `${name}.json`);
-  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
+  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(await readRun(path));
   expect(await printed('report', path)).toContain(text);
 });
 
@@ -203,13 +202,17 @@ describe.each([
   const run = join(dirname(weak), row, 'run-1');
 
   test('both open whole', async () => {
-    for (const path of [sound, weak]) expect(await readChecked(path, resilienceSchema, 'matrix')).toEqual(readJson(path));
+    for (const path of [sound, weak])
+      expect(await readChecked(path, storedResilienceSchema, 'matrix')).toEqual({
+        ...(readJson(path) as object),
+        schemaVersion: 2,
+      });
   });
 
   test('the run of a row and its details.json open whole', async () => {
-    expect(JSON.parse(await printed('report', run, '--json'))).toEqual(readJson(join(run, 'run.json')));
+    expect(JSON.parse(await printed('report', run, '--json'))).toEqual(await readRun(run));
     const path = join(run, scenario, 'details.json');
-    expect(await readChecked(path, detailsSchema, 'record of requests')).toEqual(readJson(path));
+    expect(await readChecked(path, storedDetailsSchema, 'record of requests')).toEqual(readJson(path));
   });
 
   test.each([

@@ -171,13 +171,13 @@ describe('what cannot be compared is named, with exit code 1', () => {
     ['foreign', (path) => writeFileSync(path, '{"schema":"k6"}'), /spoiled\/run\.json is not a result of Windtunnel/],
     [
       'of a newer schema',
-      edit('"schemaVersion": 1', '"schemaVersion": 2'),
-      /spoiled\/run\.json has schema version 2, .*update Windtunnel/,
+      edit('"schemaVersion": 2', '"schemaVersion": 3'),
+      /spoiled\/run\.json has schema version 3, .*update Windtunnel/,
     ],
     [
-      'of an older schema',
-      edit('"schemaVersion": 1', '"schemaVersion": 0'),
-      /spoiled\/run\.json has schema version 0, .*run it again/,
+      'of a schema that never existed',
+      edit('"schemaVersion": 2', '"schemaVersion": 0'),
+      /spoiled\/run\.json does not fit its schema .*schemaVersion/,
     ],
     [
       'edited',

@@ -25,10 +25,10 @@ beforeAll(async () => {
   for (const name of ['older', 'newer', 'truncated']) await write(name, sample);
   const edit = (name: string, by: string) => {
     const path = join(root, name, 'run.json');
-    writeFileSync(path, readFileSync(path, 'utf8').replace('"schemaVersion": 1', by));
+    writeFileSync(path, readFileSync(path, 'utf8').replace('"schemaVersion": 2', by));
   };
   edit('older', '"schemaVersion": 0');
-  edit('newer', '"schemaVersion": 2');
+  edit('newer', '"schemaVersion": 3');
   truncateSync(join(root, 'truncated', 'run.json'), 1_000);
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));

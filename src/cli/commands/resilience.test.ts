@@ -43,7 +43,7 @@ test('compare finds matrices by commit and by path', async () => {
     const cells = [{ operation: 'GET /', state, text: state }];
     const result: Resilience = {
       schema: 'windtunnel-resilience',
-      schemaVersion: 1,
+      schemaVersion: 2,
       id,
       scenario: 'shop',
       status: 'complete',

@@ -61,7 +61,7 @@ describe.concurrent('every checked workload, on a server that is', () => {
     const result = await run();
     expect(result.checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
     expect(new Set(result.checks.map(({ workload }) => workload))).toEqual(new Set([...KINDS, undefined]));
-    expect(result).toMatchObject({ verdicts: { correct: 'valid' }, errors: [], operationsLost: 0 });
+    expect(result).toMatchObject({ verdicts: { correct: 'valid' }, failures: [], operationsLost: 0 });
     expect(result.checked).toMatchObject({ operations: 3_200, succeeded: 3_200 });
   });
 

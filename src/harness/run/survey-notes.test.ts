@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { describeMissingUrls, describeShortLoad, describeTotalFailure, isOverloadAvoided } from './survey-notes.ts';
+import { recordFixedRoutes } from '../result/testing/sample-run.ts';
 
 function makeSurvey(failures: object[], more = {}) {
+  const loads = { url1: { workload: { kind: 'http', method: 'GET', url: '/explore' } } };
   return {
-    configuration: { loads: { url1: { workload: { kind: 'http', method: 'GET', url: '/explore' } } } },
+    configuration: { loads },
+    routes: recordFixedRoutes(loads),
     loads: [{ load: 'url1' }],
     totals: { started: 40, ok: 0 },
     survey: { routes: [{ sent: 3, failed: 3 }] },

@@ -12,10 +12,8 @@ function late(thresholds = [], { failed = 0, hasUnsent = false, seeksKnee = fals
   const scenario = countedScenario({ tries: [{ kind: 'iteration', ok: 20, failed }] });
   const own = thresholds.map(([metric, threshold, passed]) => ({ metric, threshold, passed, observed: 1, aborted: false }));
   const measured = { ...scenario, thresholds: [...own, ...scenario.thresholds], ...more };
-  const result = {
-    ...measured,
-    ...judgeGenerators({ problems: PROBLEMS, spoiled: findSpoiled(measured), hasUnsent, seeksKnee }),
-  };
+  const judged = judgeGenerators({ problems: PROBLEMS, spoiled: findSpoiled(measured), hasUnsent, seeksKnee });
+  const result = { ...measured, ...judged, invalidKinds: judged.invalid.map(() => 'lateness') };
   return { ...result, reasons: decide(result) };
 }
 const exit = (...scenarios) => exitOf({ status: 'complete', microbenchmarks: [], scenarios });
@@ -72,9 +70,9 @@ test.each([
   [300, ['deadline-exceeded'], 99],
   [2_300, ['deadline-exceeded', 'HTTP_500'], 99],
 ])('after a stall of %i ms with a timeout of 2 s, the failures %j give %i', (max, codes, expected) => {
-  const errors = codes.map((code) => ({ code, outcome: 'info', count: 5 }));
+  const failures = codes.map((code) => ({ code, outcome: 'info', count: 5 }));
   const instrument = { ...late().instrument, lag: { p50: 200, max } };
-  expect(exit(late([], { failed: 10, errors, instrument, configuration: { operationTimeoutMs: 2_000 } })).code).toBe(expected);
+  expect(exit(late([], { failed: 10, failures, instrument, configuration: { operationTimeoutMs: 2_000 } })).code).toBe(expected);
 });
 
 test('generators that were on time add nothing', () => {

@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { sumByCode } from '../../../src/harness/load/statistics/testing/sum-by-code.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { type Running, start } from '../../../src/cli/testing/windtunnel.ts';
 
@@ -59,7 +60,7 @@ test('HTTP, gRPC and autocannon side by side, each with statistics and threshold
   expect(result?.status, result?.statusReason).toBe('complete');
   expect([count('calls', 'ok'), count('open', 'ok'), count('closed', 'ok')]).toEqual([60, 90, 60]);
   expect(count('refused', 'fail')).toBe(30);
-  expect(result?.errors).toEqual([{ code: 'HTTP_400', outcome: 'fail', count: 30 }]);
+  expect(sumByCode(result?.failures ?? [])).toEqual([{ code: 'HTTP_400', outcome: 'fail', count: 30 }]);
   const missed = result?.thresholds.filter(({ passed }) => !passed);
   expect(missed).toMatchObject([{ metric: 'operations_failed{load:refused}', observed: 1, isDefault: true }]);
   expect(new Set(result?.statistics.map(({ operation }) => operation))).toEqual(

@@ -5,7 +5,7 @@ import { renderComparison } from '../../report/text/comparison/comparison-text.t
 import { comparisonSchema } from '../../result/documents/comparison.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { CriticalPath, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
-import { sampleRun } from '../../result/testing/sample-run.ts';
+import { sampleRun, withRows } from '../../result/testing/sample-run.ts';
 import { compareRuns } from '../recorded/compare.ts';
 
 type Parts = Record<`${string}: ${string}`, readonly [ms: number, calls?: number]>;
@@ -27,12 +27,12 @@ function runOf(parts: Parts, more: Partial<ScenarioResult> = {}): Run {
   const own: ScenarioResult = {
     ...scenario,
     statistics: [{ ...statistic, responseTime: { ...statistic.responseTime, histogram: histogram.encode() } }],
-    headline: [{ phase: 'baseline', ended: 5_000, failed: 0, dropped: 0, okPerSecond: 500, p50: ms, p99: ms }],
+    headline: [{ phase: 'baseline', ended: 5_000, failed: 0, dropped: 0, okPerSecond: 500, timed: 5_000, p50: ms, p99: ms }],
     traces: { kept: 0, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list: [], criticalPaths },
     diagnosis: { findings: [], notKnown: [], summary: '' },
     ...more,
   };
-  return { ...SAMPLE, microbenchmarks: [], scenarios: [own] };
+  return { ...SAMPLE, microbenchmarks: [], scenarios: [withRows(own)] };
 }
 
 const BASE = runOf({ 'shop: SELECT ?': [7], 'pricing: GET /': [3] });

@@ -7,6 +7,7 @@ import { known } from '../../../runtime/assert.ts';
 import { emptyRun, responseTimes, sample } from '../testing/recordings.ts';
 import { trendsOf } from '../trends/trends.ts';
 import { compareRuns } from './compare.ts';
+import { withRows } from '../../result/testing/sample-run.ts';
 
 const [STEADY] = sample().scenarios as [ScenarioResult];
 const CRASH = known(sample().scenarios.flatMap(({ faults }) => faults)[0], 'the sample has a crash');
@@ -15,7 +16,7 @@ const FIXED = { executor: 'constant-arrival-rate' };
 function record(hasLinks: boolean, more: Partial<ScenarioResult> = {}, medianMs = 10, day = 0): Run {
   const statistics = [responseTimes(new Random(1), 'write', medianMs)];
   const scenario = { ...STEADY, configuration: {}, linkUse: { used: hasLinks }, statistics, ...more };
-  return emptyRun({ id: `day-${day}`, startedAt: new Date(day * 86_400_000).toISOString(), scenarios: [scenario] });
+  return emptyRun({ id: `day-${day}`, startedAt: new Date(day * 86_400_000).toISOString(), scenarios: [withRows(scenario)] });
 }
 
 test.for<[string, boolean, number, string]>([

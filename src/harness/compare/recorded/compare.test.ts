@@ -5,8 +5,11 @@ import type { Environment, Microbenchmark, Run, ScenarioResult } from '../../res
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, normal, recorded, responseTimes, sample } from '../testing/recordings.ts';
+import { withRows } from '../../result/testing/sample-run.ts';
+import { migrateRun } from '../../result/storage/migrations/run.ts';
 
 const compare = (base: Run, head: Run) => compareRuns(base, head);
+const readAsVersion1 = (run: Run) => migrateRun({ ...run, schemaVersion: 1 }) as Run;
 const words = ({ measurements }: Comparison) =>
   Object.fromEntries(measurements.map(({ name, metric, verdict }) => [`${name} ${metric}`, verdict]));
 
@@ -102,10 +105,11 @@ describe('times', () => {
 
   test('response times of a scenario: quantiles of its histograms with intervals, and no word from a single number', () => {
     const random = new Random(5);
-    const scenario = (read: number, write: number): ScenarioResult => ({
-      ...(sample().scenarios[0] as ScenarioResult),
-      statistics: [responseTimes(random, 'read', read), responseTimes(random, 'write', write)],
-    });
+    const scenario = (read: number, write: number): ScenarioResult =>
+      withRows({
+        ...(sample().scenarios[0] as ScenarioResult),
+        statistics: [responseTimes(random, 'read', read), responseTimes(random, 'write', write)],
+      });
     const comparison = compare(emptyRun({ scenarios: [scenario(4, 4)] }), emptyRun({ scenarios: [scenario(4.1, 16)] }));
     expect(words(comparison)).toEqual({
       'steady all p50': 'inconclusive',
@@ -261,7 +265,7 @@ describe('what is not comparable says why', () => {
     Object.assign((base.scenarios[0] as ScenarioResult).configuration, { loads });
     Object.assign((head.scenarios[0] as ScenarioResult).configuration, withoutSecrets({ loads }));
     expect(JSON.stringify(head)).not.toContain('hunter2');
-    const { measurements } = compare(base, head);
+    const { measurements } = compare(readAsVersion1(base), head);
     expect(measurements.filter(({ verdict, kind }) => kind === 'scenario' && verdict === 'incomparable')).toEqual([]);
   });
 
@@ -269,7 +273,8 @@ describe('what is not comparable says why', () => {
     const [base, head] = [sample(), sample()];
     const faults = (run: Run, ...faults: object[]) =>
       Object.assign((run.scenarios[0] as ScenarioResult).configuration, { faults });
-    const isComparable = () => compare(base, head).measurements.every(({ reason }) => !reason?.includes('configuration'));
+    const isComparable = () =>
+      compare(readAsVersion1(base), head).measurements.every(({ reason }) => !reason?.includes('configuration'));
     faults(base, { kind: 'latency', delayMs: 80 }, { kind: 'partition', target: 'leader' });
     faults(head, { kind: 'latency', delay: 80 }, { kind: 'partition' });
     expect(isComparable()).toBe(true);
@@ -289,6 +294,7 @@ describe('what one side lacks is listed', () => {
     base.microbenchmarks.shift();
     head.scenarios.pop();
     for (const each of head.scenarios) each.statistics = each.statistics.filter(({ operation }) => operation !== 'write');
+    head.scenarios = head.scenarios.map(withRows);
     const { onlyInBase, onlyInHead } = compare(base, head);
     expect(onlyInBase).toEqual(['leader-crash', 'steady write']);
     expect(onlyInHead).toEqual(['actor/ask']);

@@ -4,13 +4,17 @@ import { compareRuns } from './compare.ts';
 import { emptyRun, sample } from '../testing/recordings.ts';
 import { comparisonBlocks } from '../../report/text/blocks/comparison.ts';
 import { trendsOf } from '../trends/trends.ts';
+import { withRows } from '../../result/testing/sample-run.ts';
 
 function composed(id: string, more: Partial<ScenarioResult>): Run {
   const [steady] = sample().scenarios as [ScenarioResult];
-  return emptyRun({ id, scenarios: [{ ...steady, target: 'compose-file', configuration: {}, statistics: [], ...more }] });
+  return emptyRun({
+    id,
+    scenarios: [withRows({ ...steady, target: 'compose-file', configuration: {}, statistics: [], ...more })],
+  });
 }
 
-const OLDER = composed('older', {});
+const OLDER = composed('older', { linkUse: { used: false } });
 const LINKED = composed('linked', { linkUse: { used: true } });
 const DIRECT = composed('direct', { linkUse: { used: false }, configuration: { readCalls: false } });
 

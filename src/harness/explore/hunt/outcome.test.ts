@@ -20,7 +20,7 @@ const casualty = { member: 'db-2', what: 'ended' as const, atMs: 5, reason: 'db-
 test('an INVALID run counts as nothing, unless it has a violation', () => {
   expect(outcomeWith({})).toMatchObject({ findings: [], doubts: [] });
   expect(outcomeWith({ invalid: ['late'] })).toMatchObject({ findings: [], doubts: ['late'] });
-  expect(outcomeWith({ invalid: ['late'], checks: [check] })).toMatchObject({
+  expect(outcomeWith({ invalid: ['late'], invalidKinds: ['lateness'], checks: [check] })).toMatchObject({
     findings: [{ kind: 'answers of set' }],
     doubts: [],
   });
@@ -89,8 +89,10 @@ test('a dead member is a finding after the violations, unless it is excused or C
 });
 
 test('a try with a late generator counts', () => {
-  expect(outcomeWith({ invalid: ['late'], lateness: ['late'] }).doubts).toEqual([]);
-  expect(outcomeWith({ invalid: ['late', 'no links'], lateness: ['late'] }).doubts).toEqual(['no links']);
+  expect(outcomeWith({ invalid: ['late'], invalidKinds: ['lateness'], lateness: ['late'] }).doubts).toEqual([]);
+  expect(outcomeWith({ invalid: ['late', 'no links'], invalidKinds: ['lateness', 'other'], lateness: ['late'] }).doubts).toEqual([
+    'no links',
+  ]);
 });
 
 test('a stuck lock, users that wait for ever and wrong responses are findings', () => {

@@ -66,6 +66,7 @@ describe("the reasons of a row's run", () => {
         run === 1 && {
           faults: [{ ...fault, kind: 'latency', proof: { proven: false, observations: [] } }, fault],
           invalid: ["the fault 'latency api and db' is not proven: "],
+          invalidKinds: ['unproven-fault'],
           reasons: [{ kind: 'invalid', exitCode: 96, invalid: 0 }],
         },
     });
@@ -196,7 +197,11 @@ describe('a death', () => {
   });
 
   test('does not excuse an invalid run', async () => {
-    const result: Model['result'] = (_, { startMs }) => ({ ...death('idle', startMs), invalid: ['arrivals were dropped'] });
+    const result: Model['result'] = (_, { startMs }) => ({
+      ...death('idle', startMs),
+      invalid: ['arrivals were dropped'],
+      invalidKinds: ['other'],
+    });
     expect(await judge('api:db:restart', { result, accept: ['dies'] })).toMatchObject({ code: 96, found: ['dies: dies: idle'] });
   });
 

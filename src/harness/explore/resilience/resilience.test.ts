@@ -426,7 +426,7 @@ describe('results', () => {
   async function resultOf(only: readonly string[], model: Model): Promise<Resilience> {
     const { variants: _, progress: _progress, ...matrix } = await testModel(only, model);
     const times = { startedAt: '2026-12-28T00:00:00.000Z', elapsedMs: 1_000, timeoutMs: 10_000, recoveryMs: 5_000 };
-    const head = { schema: 'windtunnel-resilience', schemaVersion: 1, id: 'id', scenario: 'shop', status: 'complete' } as const;
+    const head = { schema: 'windtunnel-resilience', schemaVersion: 2, id: 'id', scenario: 'shop', status: 'complete' } as const;
     return { ...head, ...times, ...matrix, exitCode: exitCodeOf(matrix, false) };
   }
   const render = async (format: string, result: Resilience, width = 100) =>

@@ -8,6 +8,7 @@ import type { Invoke } from '../../workloads/driver.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { arrivals, closedLoop, fakeServer, recorderOf, scenarioOf } from '../users/testing/fake-server.ts';
 import { EventBatchReader, EventBatchWriter } from './event-batch.ts';
+import { sumByCode } from '../statistics/testing/sum-by-code.ts';
 
 function stepsOf(random: Random): Step[] {
   const login = { name: 'login', startMs: 1, durationMs: random.float() * 10, outcome: 'ok' } as const;
@@ -66,7 +67,6 @@ test('what arrives in batches is counted as it would have been on the spot', asy
     expect(batched.totals(durationMs)).toEqual(direct.totals(durationMs));
     expect(batched.statistics()).toEqual(direct.statistics());
     expect(batched.timeline()).toEqual(direct.timeline());
-    expect(batched.errors()).toEqual(direct.errors());
     expect(batched.failures()).toEqual(direct.failures());
     expect(batched.stepStatistics()).toEqual(direct.stepStatistics());
     expect(batched.steps().map(({ operation }) => operation)).toContain('pay');
@@ -196,8 +196,8 @@ test('with ever new names, codes and messages, listeners get them all, and nothi
   expect(heard).toEqual(sent);
   expect(remembered).toBe(1_000);
   expect(recorder.measured()).toHaveLength(2_001);
-  expect(recorder.errors()).toHaveLength(51);
-  expect(recorder.errors().slice(0, 2)).toMatchObject([
+  expect(sumByCode(recorder.failures())).toHaveLength(51);
+  expect(sumByCode(recorder.failures()).slice(0, 2)).toMatchObject([
     { code: 'E1', count: 2_500 },
     { code: '(other)', count: 2_451 },
   ]);

@@ -5,6 +5,7 @@ import type { Phase } from '../../result/schema.ts';
 import type { ValidScript } from '../../k6/valid-script.ts';
 import type { EndEvent, PlannedOperation } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
+import { sumByCode } from './testing/sum-by-code.ts';
 
 const phaseAt = (ms: number): Phase => (ms < 1_000 ? 'warmup' : ms < 3_000 ? 'baseline' : 'fault');
 
@@ -91,7 +92,7 @@ describe('the recorder', () => {
     record(recorder, { scheduledMs: 1, atMs: 2, type: 'fail', code: 'not-leader' });
     for (let at = 0; at < 2; at++) record(recorder, { scheduledMs: 1, atMs: 2, type: 'info', code: 'timeout' });
     record(recorder, { operation: 'cas', scheduledMs: 1, atMs: 2, type: 'fail', code: 'cas-mismatch' });
-    expect(recorder.errors()).toEqual([
+    expect(sumByCode(recorder.failures())).toEqual([
       { code: 'timeout', outcome: 'info', count: 2 },
       { code: 'not-leader', outcome: 'fail', count: 1 },
     ]);
@@ -104,12 +105,7 @@ describe('the recorder', () => {
       { load: 'a', operation: 'write', code: 'not-leader', outcome: 'fail', phase: 'warmup', count: 1 },
       { ...timeout, load: 'a', phase: 'fault', count: 1 },
     ]);
-    expect(recorder.errorsByPhase()).toEqual([
-      { phase: 'warmup', code: 'timeout', outcome: 'info', count: 2 },
-      { phase: 'warmup', code: 'not-leader', outcome: 'fail', count: 1 },
-      { phase: 'fault', code: 'timeout', outcome: 'info', count: 3 },
-    ]);
-    expect(recorder.errors()[0]).toEqual({ code: 'timeout', outcome: 'info', count: 5 });
+    expect(sumByCode(recorder.failures())[0]).toEqual({ code: 'timeout', outcome: 'info', count: 5 });
     expect(recorder.totals(2_000)).toMatchObject({ scheduled: 7, started: 7, ok: 1, conditionNotMet: 1, fail: 1, info: 5 });
     expect(recorder.snapshot()).toMatchObject({ ok: 1, failed: 6, inFlight: 0 });
   });

@@ -9,6 +9,7 @@ import { arrivals, closedLoop, deafServer, fakeServer, recorderOf, registerServe
 import { run } from './testing/virtual-run.ts';
 import type { Outcome } from './testing/virtual-run.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
+import { sumByCode } from '../statistics/testing/sum-by-code.ts';
 
 function totalsOf({ recorder, report }: Outcome) {
   return recorder.totals(report.durationMs);
@@ -178,7 +179,7 @@ describe('the end', () => {
     expect(totalsOf(outcome)).toMatchObject({ started: 10, ok: 5, info: 5 });
     expect(outcome.report.durationMs).toBeCloseTo(1_500, 3);
     expect(outcome.report.loads[0]?.cutOff).toBe(5);
-    expect(outcome.recorder.errors()).toEqual([{ code: CUT_OFF, outcome: 'info', count: 5 }]);
+    expect(sumByCode(outcome.recorder.failures())).toEqual([{ code: CUT_OFF, outcome: 'info', count: 5 }]);
     expect([...signals].map(({ aborted }) => aborted)).toEqual([true]);
     await clock.advanceAsync(5_000);
     expect(outcome.recorder.totals(1)).toMatchObject({ ok: 5, info: 5 });
@@ -242,7 +243,7 @@ describe('answers', () => {
       return Promise.reject(Object.assign(new Error('reset'), { code: 'ECONNRESET' }));
     };
     const outcome = await run(clock, scenarioOf({ a: arrivals(10, '1s') }), server);
-    expect(outcome.recorder.errors()).toEqual([
+    expect(sumByCode(outcome.recorder.failures())).toEqual([
       { code: 'ECONNRESET', outcome: 'info', count: 5 },
       { code: 'TypeError', outcome: 'info', count: 5 },
     ]);
@@ -263,7 +264,7 @@ describe('answers', () => {
     expect(mismatches.length).toBeGreaterThan(0);
     expect(cas.length - mismatches.length).toBeGreaterThan(cas.length / 3);
     expect(outcome.recorder.totals(10_000)).toMatchObject({ ok: 2_000, conditionNotMet: mismatches.length, fail: 0 });
-    expect(outcome.recorder.errors()).toEqual([]);
+    expect(sumByCode(outcome.recorder.failures())).toEqual([]);
     expect(outcome.recorder.snapshot().failed).toBe(0);
   });
 });

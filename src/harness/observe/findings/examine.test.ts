@@ -50,7 +50,7 @@ test('a finding on a link without a cost has no share', () => {
       headline: 'Large result in api: 5,000 rows',
       sentence: '`api` fetches 5,000 rows (20 B) with `SELECT a`.',
       evidence: [expect.any(String), expect.any(String), 'This call is made for `GET /a`.'],
-      link: { to: 'log', member: 'api', calls: true },
+      link: { to: 'calls', member: 'api' },
       service: 'api',
       routes: [{ load: 'web', name: 'GET /a' }],
       phase: 'baseline',

@@ -20,7 +20,7 @@ test.for([
   ['other', {}, ...noSpans('')],
   ['other', { result: { calls: { byName: [] }, memberResources: undefined } }, ...noSpans('')],
   ['other', { result: { calls } }, ...noSpans('Add --count-calls to see the calls of each request. ')],
-  ['other', { result: { calls, configuration: { countCalls: true } } }, ...noSpans(SHORT)],
+  ['other', { result: { calls, survey: { routes: [] } } }, ...noSpans(SHORT)],
   [
     'other',
     { result: { calls, survey: { ownSystem: {} } } },

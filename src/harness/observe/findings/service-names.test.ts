@@ -13,14 +13,12 @@ test.for([
   [['web'], ['web-1', 'web-2'], ['web']],
 ])('the members %j with spans of %j are named %j', ([services, traced, expected]) => {
   const lists = (names) =>
-    Object.fromEntries(
-      ['memberResources', 'profiles', 'otherProfiles'].map((key) => [key, names.map((service) => ({ service }))]),
-    );
+    Object.fromEntries(['memberResources', 'profiles'].map((key) => [key, names.map((service) => ({ service }))]));
   expect(withNames(namesInSpans(traced, lists(services)), lists(services))).toEqual(lists(expected));
 });
 
 test('a result without members gets empty lists', () =>
-  expect(withNames(String, {})).toEqual({ memberResources: [], profiles: [], otherProfiles: [] }));
+  expect(withNames(String, {})).toEqual({ memberResources: [], profiles: [] }));
 
 test('a store receives statements, also if it makes calls', () => {
   const calls = { byName: [callAt(0, 1, { to: 'pooler' }), callAt(0, 1, { from: 'pooler', to: 'cache', kind: 'call' })] };

@@ -23,7 +23,7 @@ const runOf = (entries, { ledger, ...more } = {}) => ({
 });
 const COUNTS = 'The accepted requests of `POST /a` call for 10 writes to `db`, and 8 succeeded: `INSERT a`.';
 const WHERE = {
-  link: { to: 'log', member: 'worker', calls: true },
+  link: { to: 'calls', member: 'worker' },
   service: 'worker',
   routes: [{ load: 'web', name: 'POST /a' }],
 };

@@ -68,15 +68,13 @@ test.each<[Partial<ScenarioResult>, string[]]>([
   expect(casesOf(await xmlOf(changes)).filter((each) => !each.startsWith('skipped'))).toEqual(expected);
 });
 
-test("what only warns beside a k6 script's thresholds is skipped", async () => {
+test('a load without a success is skipped if that is only a warning', async () => {
   const xml = await xmlOf({
-    script: { onlyThresholds: true, stops: [] },
+    script: { stops: [] },
     loads: [{ ...load, ok: 0, failed: 9 }],
-    thresholds: [{ ...threshold, passed: false, onlyWarns: true }],
-    invalid: ['the generator was late'],
     reasons: [{ kind: 'load-without-success', exitCode: 0, load: 0 }],
   });
-  expect(casesOf(xml)).toEqual(expect.arrayContaining([VALID, LOAD, THRESHOLD].map((name) => `skipped: ${name}`)));
+  expect(casesOf(xml)).toContain(`skipped: ${LOAD}`);
   expect(xml).not.toMatch(/<(failure|error)/);
 });
 

@@ -3,7 +3,7 @@ import { compareRuns } from '../../compare/recorded/compare.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { latencyOf } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
-import { sampleRun } from '../../result/testing/sample-run.ts';
+import { sampleRun, withRows } from '../../result/testing/sample-run.ts';
 import type { PageData } from './client/chart-data.ts';
 import { renderComparisonPage } from './comparison-page.ts';
 import { findingsPart } from './parts/findings-part.ts';
@@ -26,20 +26,12 @@ function shown(changes: Partial<ScenarioResult>, scenario = STEADY) {
 }
 
 describe('the first screen', () => {
-  const entry = {
-    phase: 'baseline',
-    ended: 1_000,
-    failed: 25,
-    dropped: 0,
-    okPerSecond: 97.5,
-    p50: 4,
-    p99: 80,
-    max: 120,
-  } as const;
+  const responseTime = { mean: 5, p50: 4, p95: 20, p99: 80, max: 120 };
+  const requests = [{ count: 1_000, failed: 25, perSecond: 97.5, okPerSecond: 95, timed: 1_000, inWarmUp: 0, responseTime }];
 
   test('of a plain run has its figures, and no verdict that nobody asked for', () => {
     const verdicts = { fast: 'unchecked', correct: 'unchecked', explained: 'partial', changed: 'unchecked' } as const;
-    const { first } = shown({ headline: [entry], verdicts, thresholds: [], checks: [] });
+    const { first } = shown({ requests, verdicts, thresholds: [], checks: [] });
     expect(first).toMatch(
       /rate 97\.5\/s 1,000 operations errors 2\.50% 25 of 1,000 failed p50 4\.00ms .* p99 80\.0ms the slowest took 120ms/,
     );
@@ -47,8 +39,8 @@ describe('the first screen', () => {
   });
 
   test('says when a percentile is only a bound', () => {
-    expect(shown({ headline: [{ ...entry, p99: undefined }] }).first).toContain('p99 ≤120ms too few responses');
-    expect(shown({ headline: [{ ...entry, dropped: 3 }] }).first).toContain('p99 ≥80.0ms dropped requests');
+    const loads = [{ load: 'registers', ended: 1_000, ok: 975, failed: 25, dropped: 3, runningMs: 1, okPerSecond: 95 }];
+    expect(shown({ requests, loads }).first).toContain('p99 ≥80.0ms dropped requests');
   });
 
   test('draws a violation before the chart, and marks it there', () => {
@@ -67,7 +59,13 @@ describe('the first screen', () => {
   });
 
   test('links a finding to its chart, or else to the section', () => {
-    const finding = { kind: 'cpu', sentence: 'busy', evidence: [], link: { to: 'chart', chart: 'cpu', member: 'api' } } as const;
+    const finding = {
+      kind: 'cpu',
+      headline: 'CPU',
+      sentence: 'busy',
+      evidence: [],
+      link: { to: 'chart', chart: 'cpu', member: 'api' },
+    } as const;
     const scenario = { ...STEADY, diagnosis: { findings: [{ ...finding, evidence: [] }], notKnown: [], summary: '' } };
     const linkWith = (...ids: string[]) =>
       /href="#(.*?)"/.exec(markup`${findingsPart(scenario, 0, (id) => ids.includes(id))}`.text)?.[1];
@@ -79,8 +77,8 @@ describe('the first screen', () => {
   test('has a row for each step of a flow, and its own metrics further down', () => {
     const steps = STEADY.statistics.filter(({ phase }) => phase === 'baseline').map((each) => ({ ...each, operation: HARM }));
     const ownMetrics = [{ kind: 'check', load: 'shop', name: 'has a price', count: 200, passed: 150 } as const];
-    const { first, body } = shown({ steps, ownMetrics });
-    expect(first).toMatch(/count ok\/s failed p50 p95 p99 max .*longlong.* [\d.]+ 0% [\d.]+ms/);
+    const { first, body } = shown({ ownMetrics }, withRows({ ...STEADY, steps }));
+    expect(first).toMatch(/count ops\/s failed mean p50 p95 p99 max .*longlong.* [\d.]+ 0% [\d.]+ms/);
     expect(wordsOf(body)).toContain('has a price 75.0% 50 200');
     expect(body).not.toContain('<img');
   });
@@ -129,7 +127,7 @@ describe('the page of a comparison', () => {
     const timeline = STEADY.timeline
       .slice(0, seconds)
       .map((second) => ({ ...second, p50: ms, p95: ms, p99: ms, max: ms, distribution: [bucket, 7] }));
-    return runOf({ ...STEADY, description: HARM, headline: undefined, statistics, timeline, durationMs: seconds * 1_000 });
+    return runOf(withRows({ ...STEADY, description: HARM, headline: [], statistics, timeline, durationMs: seconds * 1_000 }));
   }
   const [base, head] = [taking(1.1, 30, 4), taking(11, 40, 5)];
   const page = renderComparisonPage([compareRuns(base, head)], [base, head]);

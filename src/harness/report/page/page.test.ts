@@ -83,16 +83,14 @@ describe('what it says', () => {
     ])
       expect(said).toContain(phrase);
     const fields =
-      /^(operationsLost|errorsByPhase|failures|loads|skippedFaults|saturation|windowEndMs|recover.*|unavailable.*|operations|errors|overlaps|distribution)$/;
+      /^(operationsLost|skippedFaults|saturation|windowEndMs|recover.*|unavailable.*|operations|errors|overlaps|distribution)$/;
     const older = sampleRun();
     for (const part of older.scenarios.flatMap((scenario): object[] => [scenario, ...scenario.faults, ...scenario.timeline])) {
-      const kept = Object.entries(part).filter(
-        ([name, value]) => !fields.test(name) || (name === 'errors' && Array.isArray(value)),
-      );
+      const kept = Object.entries(part).filter(([name]) => !fields.test(name));
       for (const name of Object.keys(part)) delete (part as Record<string, unknown>)[name];
       Object.assign(part, Object.fromEntries(kept));
     }
-    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'all fault'])
+    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped'])
       expect(words(older)).not.toContain(phrase);
     expect(words(older)).toContain('start to new leader 412ms, start to first write 655ms');
     expect(words(older)).toContain('No heat map of the response times');

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { labelLoad, labelMetric } from './load-labels.ts';
+import { recordFixedRoutes } from '../../result/testing/sample-run.ts';
 
 test.each([
   [{ users: '/' }, ['the load']],
@@ -15,7 +16,7 @@ test.each([
   [{ url1: '/?k=letmein', url2: '/other?k=hunter' }, ['GET /?k=***', 'GET /other?k=***']],
 ])('the loads %j are labelled %j', (urls, labels) => {
   const loads = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, { workload: { method: 'GET', url } }]));
-  expect(Object.keys(loads).map((name) => labelLoad(name, { loads, configuration: { loads } }))).toEqual(labels);
+  expect(Object.keys(loads).map((name) => labelLoad(name, { loads, routes: recordFixedRoutes(loads) }))).toEqual(labels);
 });
 
 test.each([
@@ -24,5 +25,5 @@ test.each([
   ['errors{load:buyers,code:reset}', 'errors{load:buyers,code:reset}'],
 ])('the metric %s is labelled %s', (metric, label) => {
   const loads = { url1: { workload: { method: 'GET', url: '/orders' } }, buyers: {} };
-  expect(labelMetric(metric, { loads, configuration: { loads } })).toBe(label);
+  expect(labelMetric(metric, { loads, routes: recordFixedRoutes(loads) })).toBe(label);
 });

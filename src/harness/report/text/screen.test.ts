@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { readRun } from '../../result/storage/files.ts';
 import type { Failure, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
-import { sampleRun } from '../../result/testing/sample-run.ts';
+import { sampleRun, withRows } from '../../result/testing/sample-run.ts';
 import { exitOf } from './verdict/exit.ts';
 import { renderRunMarkdown } from '../formats/run-markdown.ts';
 import { renderScreen } from './screen.ts';
@@ -34,7 +34,7 @@ function httpRun(change: Partial<ScenarioResult> = {}): Run {
     })),
     ...change,
   };
-  return { ...run, command: ['http', 'localhost:3000'], microbenchmarks: [], scenarios: [scenario] };
+  return { ...run, command: ['http', 'localhost:3000'], microbenchmarks: [], scenarios: [{ ...withRows(scenario), ...change }] };
 }
 
 const failure = (at: number): Failure => ({
@@ -61,6 +61,7 @@ const TROUBLE: Partial<ScenarioResult> = {
   diagnosis: {
     findings: many(6, (at) => ({
       kind: 'x',
+      headline: `finding ${at}`,
       sentence: `finding ${at}`,
       evidence: ['Seen.'],
       link: { to: 'log', member: 'api' },
@@ -127,7 +128,13 @@ describe('the screen', () => {
     ['SELECT … FROM posts #5f3a9c01', 1],
     ['SELECT id FROM posts', 0],
   ])('of a finding on `%s` has %d legend of a digest', ([query, legends]) => {
-    const finding = { kind: 'x', sentence: `It runs \`${query}\`.`, evidence: [], link: { to: 'log', member: 'api' } };
+    const finding = {
+      kind: 'x',
+      headline: 'A query',
+      sentence: `It runs \`${query}\`.`,
+      evidence: [],
+      link: { to: 'log', member: 'api' },
+    };
     const screen = screenOf(httpRun({ diagnosis: { findings: [finding, finding], notKnown: [], summary: '' } }));
     expect(screen.match(/A mark such as .*is not SQL/g) ?? []).toHaveLength(legends);
   });
@@ -220,7 +227,7 @@ describe('the screen', () => {
         ],
       }),
     );
-    expect(screen).toMatch(/^ +log in +4,000 /m);
+    expect(screen).toMatch(/^ +step log in +4,000 /m);
     expect(screen).toContain('✗ has a name: 150 of 200 passed (75.0%)\n    · basket: 3 values, min 0.00125, avg 2, max 12,345');
     expect(screen).toContain('✗ 97 failed with HTTP_503: later');
   });
@@ -261,7 +268,8 @@ describe('the screen', () => {
       { ...ok, phase: 'warmup', count: 334, responseTime: { ...ok.responseTime, max: warmUpMs } },
       { ...ok, phase: 'baseline', responseTime: { ...ok.responseTime, max: laterMs } },
     ];
-    expect(/the times leave out the warm-up.*/.exec(screenOf(httpRun({ statistics })))?.[0]).toBe(
+    const requests = [{ count: 834, failed: 0, perSecond: 25, okPerSecond: 25, timed: 500, inWarmUp: 334 }];
+    expect(/the times leave out the warm-up.*/.exec(screenOf(httpRun({ statistics, requests })))?.[0]).toBe(
       isSaid ? 'the times leave out the warm-up: 334 operations, of which the slowest took 1.0s' : undefined,
     );
   });

@@ -33,7 +33,7 @@ const LOOP: Finding = {
   place: 'It is issued in `list` (`orders.js:7`).',
   remedy: 'Fetch all rows with one query.',
   evidence: ['Each takes 2ms.'],
-  link: { to: 'log', member: 'api', calls: true },
+  link: { to: 'calls', member: 'api' },
 };
 
 test('a finding takes four lines, and the evidence of every finding is in the summary and on the page', () => {

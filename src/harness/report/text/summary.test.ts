@@ -125,7 +125,6 @@ describe('the summary', () => {
       timeline: [],
       checks: [],
       thresholds: [],
-      errors: [],
     });
     Object.assign(empty.verdicts, { fast: 'unchecked', correct: 'unchecked' });
     const failed = summaryOf({ ...run, scenarios: [empty] }, 80);

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import { isRequestFigure, parseRoute, splitFigureId } from './parse-names.ts';
-
-test('a printed route gets its parts back', () => {
-  expect(parseRoute('POST /graphql GetCart')).toMatchObject({ method: 'POST', path: '/graphql', operation: 'GetCart' });
-});
+import { isRequestFigure, splitFigureId } from './parse-names.ts';
 
 test.for([
   ['shop web: GET /cart p50', { scenario: 'shop', load: 'web', name: 'GET /cart', figure: 'p50' }, true],

@@ -138,8 +138,8 @@ describe('reading', () => {
     ['a list', 'not-a-result', '"schema": "windtunnel-run"', () => '[]'],
     ['null', 'not-a-result', '"schema": "windtunnel-run"', () => ' null }'.replace(' }', '')],
     ["another tool's JSON", 'not-a-result', 'not a result of Windtunnel', () => '{ "metrics": {} }'],
-    ['a newer schema', 'newer-schema', 'schema version 2, and this Windtunnel reads version 1: update', version(2)],
-    ['an older schema', 'older-schema', 'schema version 0, and this Windtunnel reads version 1', version(0)],
+    ['a newer schema', 'newer-schema', 'schema version 3, and this Windtunnel reads version 2: update', version(3)],
+    ['a schema that never existed', 'invalid', 'schemaVersion', version(0)],
     ['a schema version that is none', 'invalid', 'schemaVersion', version('"1"')],
     ['a number made text', 'invalid', 'scenarios[0].totals.ok', (text) => text.replace('"ok": 10000', '"ok": "10000"')],
     ['a removed field', 'invalid', 'environment.cores', (text) => text.replace('"cores": 2,', '')],
@@ -182,5 +182,5 @@ describe('reading', () => {
 });
 
 function version(value: number | string) {
-  return (text: string) => text.replace('"schemaVersion": 1', `"schemaVersion": ${value}`);
+  return (text: string) => text.replace('"schemaVersion": 2', `"schemaVersion": ${value}`);
 }

@@ -7,6 +7,8 @@ import { latencyOf, percentilesMs } from '../parts/latency.ts';
 import type { Headline, Microbenchmark, Outcome, Phase, Run, ScenarioResult, Second, Statistic } from '../schema.ts';
 import { runSchema, SCHEMA_VERSION } from '../schema.ts';
 import { deriveFigures } from '../storage/migrations/request-figures.ts';
+import { listFixedRoutes } from '../routes/identify-route.ts';
+import { withoutSecrets } from '../storage/secrets.ts';
 
 let built: Run | undefined;
 
@@ -194,6 +196,7 @@ function leaderCrash(): ScenarioResult {
         operations: 3_960,
         errors: 55,
         unavailableMs: 655,
+        longestOutageMs: 655,
         unavailableGapMs: 200,
         recoveredMs: 214,
         recoveryLimitMs: 11.8,
@@ -204,7 +207,18 @@ function leaderCrash(): ScenarioResult {
       { atMs: 10_006, node: 'n2', role: 'down', term: 1 },
       { atMs: 10_416, node: 'n3', role: 'leader', term: 2 },
     ],
-    loads: [{ load: 'registers', ended: 11_460, ok: 11_405, failed: 55, dropped: 40, runningMs: 23_000, okPerSecond: 495.9 }],
+    loads: [
+      {
+        load: 'registers',
+        ended: 11_460,
+        ok: 11_405,
+        failed: 55,
+        dropped: 40,
+        droppedIn: ['fault'],
+        runningMs: 23_000,
+        okPerSecond: 495.9,
+      },
+    ],
     failures: [
       {
         load: 'registers',
@@ -265,11 +279,16 @@ function withFigures(scenario: Omit<ScenarioResult, 'headline' | 'requests' | 'r
   return withRows({ ...scenario, headline, requests: [], routes: [], invalidKinds: [] });
 }
 
-/** Returns the scenario with the rows of figures that follow from its histograms. */
+/** Returns the scenario with the rows of figures that follow from its histograms, and the routes that follow from its loads. */
 export function withRows({ requests: _requests, flows: _flows, ...rest }: ScenarioResult): ScenarioResult {
   const scenario = rest as ScenarioResult;
   deriveFigures(scenario);
-  return scenario;
+  return { ...scenario, routes: recordFixedRoutes(scenario.configuration['loads']) };
+}
+
+/** Returns the routes that a run records for these loads. */
+export function recordFixedRoutes(loads: unknown): ScenarioResult['routes'] {
+  return listFixedRoutes(withoutSecrets({ loads }).loads);
 }
 
 function statistic(

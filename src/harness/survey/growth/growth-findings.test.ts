@@ -10,7 +10,7 @@ const causes = ['queries', 'rows', 'time'].map((of) => ({ of, ...TO_DB, name: `$
 const find = (series, { size = 1_000, ...more } = {}) =>
   listGrowthFindings({ sizes: [10, 100, size], routes: [{ load: 'web', name: 'GET /a', series, tables: [], causes, ...more }] });
 const PLACE = {
-  link: { to: 'log', member: 'GET /a', growth: true },
+  link: { to: 'growth', member: 'GET /a' },
   load: 'web',
   routes: [{ load: 'web', name: 'GET /a' }],
   pass: 'survey',

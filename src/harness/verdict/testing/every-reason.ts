@@ -69,7 +69,7 @@ export function withReason(kind: Reason['kind'], load: string, random: Random): 
     ...(kind === 'casualty' && {
       casualties: [{ member: 'db', what: 'not-started', atMs: 1, reason: 'db did not start', lastLines: [], excused: false }],
     }),
-    ...(kind === 'script-stopped' && { script: { onlyThresholds: false, stops: [{ kind: 'fail', message: 'stopped' }] } }),
+    ...(kind === 'script-stopped' && { script: { stops: [{ kind: 'fail', message: 'stopped' }] } }),
     ...(kind.endsWith('-work') && { ledger: createLedger(kind) }),
     ...(kind === 'invalid' && { invalid: ['the links ended'] }),
   };

@@ -6,6 +6,7 @@ import type { Invoke } from '../driver.ts';
 import { arrivals, fakeServer, scenarioOf, shared } from '../../load/users/testing/fake-server.ts';
 import { run } from '../../load/users/testing/virtual-run.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
+import { sumByCode } from '../../load/statistics/testing/sum-by-code.ts';
 
 describe('shared iterations', () => {
   test('are exactly as many as there should be, and the load ends with the last one', async () => {
@@ -82,7 +83,7 @@ describe('shared iterations', () => {
     const load = shared(2, 1_000, { maxDuration: '1s', gracefulStop: '100ms' });
     const outcome = await run(clock, scenarioOf({ a: load }), fakeServer(clock, 300));
     expect(outcome.report.loads).toMatchObject([{ started: 8, cutOff: 2 }]);
-    expect(outcome.recorder.errors()).toEqual([{ code: CUT_OFF, outcome: 'info', count: 2 }]);
+    expect(sumByCode(outcome.recorder.failures())).toEqual([{ code: CUT_OFF, outcome: 'info', count: 2 }]);
     expect(outcome.report.durationMs).toBeCloseTo(1_100, 3);
     expect(clock.pendingTimers).toBe(0);
   });

@@ -13,6 +13,7 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { HttpWorkload } from './inputs.ts';
 import { connectDrivers } from '../../load/generators/connect.ts';
 import { closedPort, httpServer, hugeBodyServer, rawServer, type TestServer } from '../testing/servers.ts';
+import { sumByCode } from '../../load/statistics/testing/sum-by-code.ts';
 
 const cleanups: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -55,7 +56,7 @@ async function saturate(
   const totals = recorder.totals(report.durationMs);
   expect(totals.started).toBe(totals.scheduled);
   expect(ends).toHaveLength(totals.started);
-  return { report, totals, ends, errors: recorder.errors() };
+  return { report, totals, ends, errors: sumByCode(recorder.failures()) };
 }
 
 const ok = (text = '') => `HTTP/1.1 200 OK\r\ncontent-length: ${text.length}\r\n\r\n${text}`;

@@ -159,7 +159,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     Object.assign(now.run.scenarios[1] as object, {
       name: HARM,
       description: HARM,
-      errors: [{ code: HARM, outcome: 'fail', count: 1 }],
+      failures: [{ load: 'registers', operation: 'write', phase: 'baseline', code: HARM, outcome: 'fail', count: 1 }],
     });
     now = { ...now, live: { ...now.live, step: HARM } as LiveState };
     await expect.poll(status, WITHIN).toContain(HARM);

@@ -54,7 +54,6 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
     rows.some(({ kind }) => kind === 'iteration') ? 'the time of an iteration leaves out its pauses' : '',
     hasMark(block, FEW_MARK) ? FEW_LEGEND : '',
     hasMark(block, '≥') ? '≥ is a lower bound, because dropped requests were not timed' : '',
-    hasMark(block, '≤') ? '≤ is the slowest response, because there were too few for the percentile' : '',
   ].filter((note) => note !== '');
   return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times leave out failures; click a heading to sort the table</span></h3>
 ${routes > MAX_UNFILTERED && markup`<p class="filter"><input type="search" aria-label="Filter the routes" placeholder="Filter by method, path or finding"><output class="note">${routes} routes</output>${routes > MAX_SHOWN_ROUTES && markup`<label class="note"><input type="checkbox" value="${MAX_SHOWN_ROUTES}" checked> show only the first ${MAX_SHOWN_ROUTES}</label>`}</p>`}

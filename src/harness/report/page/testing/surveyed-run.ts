@@ -48,7 +48,7 @@ export function surveyedRun(count: number, prefix = 'GET /route/'): Run {
         sentence: '`api` repeats a query.',
         evidence: [],
         routes: [id],
-        link: { to: 'log', member: 'api', calls: true },
+        link: { to: 'calls', member: 'api' },
       })),
     },
   };

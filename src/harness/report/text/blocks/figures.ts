@@ -17,7 +17,6 @@ import { hasMark } from '../figures/figure-table.ts';
 
 /** Findings and warnings cannot push this many routes off the screen. */
 const MIN_SHOWN_ROUTES = 8;
-const BOUND_LEGEND = '≤ too few responses for this percentile, so this is the slowest one';
 
 /** @param isBrief leaves out the legends that would not change how a reader takes the figures */
 export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[], isBrief = false): Block[] {
@@ -26,7 +25,6 @@ export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[
   const legend = (text: Phrase, shortening: Shortening): Block => paragraph(text, { indent: 4, tone: 'faint', shortening });
   return [
     ...tables.map((figures) => toTable(figures, scenario)),
-    legend(has('≤') ? BOUND_LEGEND : '', { rank: RANK.figure, explains: '≤' }),
     legend(has(FEW_MARK) ? FEW_LEGEND : '', {
       rank: RANK.figure,
       keep: Number(scenario.survey !== undefined),

@@ -4,6 +4,7 @@ import { rowOf } from '../../page/testing/flow-run.ts';
 import { surveyedRun } from '../../page/testing/surveyed-run.ts';
 import { listRankedRows } from '../figures/route-rows.ts';
 import { renderScreen } from '../screen.ts';
+import { recordFixedRoutes } from '../../../result/testing/sample-run.ts';
 
 const screenOf = (run, width = 100) => renderScreen(run, { width, colour: false, folder: '.' });
 const rowsOf = (screen) =>
@@ -42,6 +43,7 @@ test('a load of one URL has one row, although its times are stored under its met
   const rows = listRankedRows({
     ...scenario,
     configuration,
+    routes: recordFixedRoutes(configuration.loads),
     flows: [],
     requests: [scenario.requests[0], rowOf('GET', 50, 0, 7)],
   });

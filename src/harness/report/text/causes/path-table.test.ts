@@ -149,16 +149,8 @@ describe('where the time went', () => {
 test('the verdict says whether the slowest requests are explained', () => {
   const said = (of: ScenarioResult) =>
     terminalLines([verdictTable(verdictsOf(of))], styleOf(false), 200).find((line) => line.includes('explained?'));
-  expect(said(scenario)).toMatch(/✓ complete +timeline, fault windows and complete traces of 29 of the slowest requests$/);
+  const diagnosis = { findings: [], notKnown: [], summary: 'nothing was slow' };
+  expect(said({ ...scenario, diagnosis })).toMatch(/✓ complete +nothing was slow$/);
   const verdicts = { ...scenario.verdicts, explained: 'partial' as const };
-  expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s before it had sent its last spans$/);
-  const traces = scenario.traces && {
-    ...scenario.traces,
-    spansLost: 1_200,
-    lostBecause: 'http://127.0.0.1:4318 answered HTTP 500',
-  };
-  expect(said({ ...scenario, verdicts, traces })).toMatch(/1,200 spans were lost: http:\/\/127\.0\.0\.1:4318 answered HTTP 500$/);
-  expect(said({ ...scenario, verdicts, traces: undefined })).toMatch(
-    /– partial +timeline and fault windows; no traces of the slowest requests$/,
-  );
+  expect(said({ ...scenario, verdicts })).toMatch(/– partial +no findings were recorded$/);
 });

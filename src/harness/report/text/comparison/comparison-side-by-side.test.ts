@@ -10,6 +10,7 @@ import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparisonPage } from '../../page/comparison-page.ts';
 import { renderComparison } from './comparison-text.ts';
+import { withRows } from '../../../result/testing/sample-run.ts';
 
 const TERMINAL = { colour: false, width: 120 };
 const configuration = { loads: { url1: { workload: { kind: 'http', method: 'GET', url: 'http://shop/orders?key=hunter2' } } } };
@@ -24,7 +25,7 @@ function waiting(ms: number, speed: number): Run {
     id: `waits-${ms}`,
     environment: { ...emptyRun().environment, git: { commit: `abcd${ms}`, dirty: false } },
     yardstick: { version: 1, arithmetic: speed, allocation: 1, memory: 1, systemCall: speed, fsync: speed, loopback: speed },
-    scenarios: [{ ...(sample().scenarios[0] as ScenarioResult), configuration, statistics }],
+    scenarios: [withRows({ ...(sample().scenarios[0] as ScenarioResult), configuration, statistics })],
   });
 }
 

@@ -11,12 +11,13 @@ import { packSamples } from '../../../result/parts/samples.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { sampleRun, recordFixedRoutes } from '../../../result/testing/sample-run.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparisonPage } from '../../page/comparison-page.ts';
 import { renderTrendsPage } from '../../page/trends-page.ts';
 import { renderComparison } from './comparison-text.ts';
 import { renderTrends } from './trends-text.ts';
+import { migrateRun } from '../../../result/storage/migrations/run.ts';
 
 const SAMPLE = sampleRun();
 const TERMINAL = { colour: false, width: 160 };
@@ -134,7 +135,10 @@ test('the comment has one row for a slower request, and the page counts failed r
 test('a result without rows is compared by its histograms, under the ids of earlier releases', () => {
   const older = runWith();
   Object.assign(older.scenarios[0] as object, { requests: undefined, flows: undefined, calls: undefined, network: undefined });
-  const { measurements, onlyInBase, onlyInHead } = compareRuns(older, runWith({ ms: 150 }));
+  const { measurements, onlyInBase, onlyInHead } = compareRuns(
+    migrateRun({ ...older, schemaVersion: 1 }) as Run,
+    runWith({ ms: 150 }),
+  );
   expect([...onlyInBase, ...onlyInHead]).toEqual([]);
   expect(measurements.find(({ metric }) => metric === 'default GET /orders p50')?.verdict).toBe('slower');
   expect(measurements.find(({ metric }) => metric === 'default function baseline p50')?.row).toBe('iterations');
@@ -172,6 +176,7 @@ test('loads of one fixed request each have their own queries', () => {
     ];
     Object.assign(run.scenarios[0] as object, {
       configuration: { loads },
+      routes: recordFixedRoutes(loads),
       statistics: names.map((name) => ({ ...cell, load: name })),
       steps: [],
       flows: [],

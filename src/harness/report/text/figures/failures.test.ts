@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Failure } from '../../../result/schema.ts';
 import { failureRows, phasesOfFailures } from './failures.ts';
+import { recordFixedRoutes } from '../../../result/testing/sample-run.ts';
 
 const failure = (load: string, count: number, more: Partial<Failure> = {}): Failure => ({
   load,
@@ -21,7 +22,7 @@ test('a row for each load and code, that with most failures first, with its most
     failure('b', 7),
     failure('a', 9, { code: 'HTTP_503' }),
   ];
-  const rows = failureRows({ configuration: {}, faults: [], errors: [], failures });
+  const rows = failureRows({ configuration: {}, faults: [], failures });
   expect(rows.map(({ load, code, count, sample }) => [load, code, count, sample])).toEqual([
     ['b', 'ECONNREFUSED', 22, 'often (and at least 1 other message); nothing listens there: is the service running?'],
     ['a', 'HTTP_503', 9, 'Service Unavailable'],
@@ -32,7 +33,6 @@ test('a row for each load and code, that with most failures first, with its most
   const [thrown] = failureRows({
     configuration: {},
     faults: [],
-    errors: [],
     failures: [failure('a', 1, { message: 'one', stack: 'at buy (shop.ts:7:5)' })],
   });
   expect(thrown?.stack).toBe('at buy (shop.ts:7:5)');
@@ -44,19 +44,19 @@ test.each([
   ['ENOENT', /no such socket/],
   ['invalid-response', /HTTP\/2 alone/],
 ])('%s comes with advice', (code, advice) => {
-  const [row] = failureRows({ configuration: {}, faults: [], errors: [], failures: [failure('a', 1, { code, message: 'why' })] });
+  const [row] = failureRows({ configuration: {}, faults: [], failures: [failure('a', 1, { code, message: 'why' })] });
   expect(row?.sample).toMatch(/^why; /);
   expect(row?.sample).toMatch(advice);
 });
 
 test('what a service says with an error status stands alone, without the name of the status', () => {
   const failures = [failure('a', 3, { code: 'HTTP_500', message: 'ECONNRESET' })];
-  expect(failureRows({ configuration: {}, faults: [], errors: [], failures })[0]?.sample).toBe('ECONNRESET');
+  expect(failureRows({ configuration: {}, faults: [], failures })[0]?.sample).toBe('ECONNRESET');
 });
 
 test('a longer timeout is not advised if only a fault made requests late', () => {
   const failures = [failure('a', 3, { code: 'deadline-exceeded', phase: 'fault' })];
-  expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures })[0]?.sample).toBe(
+  expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, failures })[0]?.sample).toBe(
     'no response within operationTimeout (2.0s): the fault made requests hang',
   );
 });
@@ -66,24 +66,17 @@ test('the option that ends an operation is named', () => {
     failure('a', 3, { code: 'deadline-exceeded' }),
     failure('b', 1, { code: 'deadline-exceeded', message: 'late' }),
   ];
-  const samples = failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures }).map(({ sample }) => sample);
+  const samples = failureRows({ configuration: { operationTimeoutMs: 2_000 }, failures }).map(({ sample }) => sample);
   expect(samples[0]).toBe('no response within operationTimeout (2.0s): raise --timeout if responses may take longer');
   expect(samples[1]).toMatch(/^late; not complete within operationTimeout/);
   const told = [failure('a', 3, { code: 'DEADLINE_EXCEEDED', message: 'no answer within 2 s' })];
-  expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures: told })[0]?.sample).toBe(samples[0]);
+  expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, failures: told })[0]?.sample).toBe(samples[0]);
   const loads = { a: { workload: { kind: 'http', timeoutMs: 300 } }, b: { workload: { kind: 'http' } } };
-  const rows = failureRows({ configuration: { operationTimeoutMs: 2_000, loads }, errors: [], failures });
+  const rows = failureRows({ configuration: { operationTimeoutMs: 2_000, loads }, failures });
   expect(rows.map(({ sample }) => sample)).toEqual([
     'no response within its timeout (300ms): raise it if responses may take longer',
     samples[1],
   ]);
-});
-
-test('older results have no loads', () => {
-  const errors = [{ code: 'timeout', outcome: 'info' as const, count: 3 }];
-  expect(failureRows({ configuration: {}, errors })).toEqual([{ ...errors[0], phases: new Map() }]);
-  const errorsByPhase = [{ phase: 'fault' as const, code: 'timeout', outcome: 'info' as const, count: 3 }];
-  expect(failureRows({ configuration: {}, errors, errorsByPhase })[0]?.phases.get('fault')).toBe(3);
 });
 
 test.each([
@@ -96,7 +89,6 @@ test.each([
   const [row] = failureRows({
     configuration: {},
     faults: [],
-    errors: [],
     failures,
     stepFailures: kind === 'function' ? failures : [],
   });
@@ -110,7 +102,7 @@ test.for([
   ['baseline', [{ kind: 'crash', target: 'db' }], [], 'nothing listens there: is the service running?'],
 ])('a connection that is refused in the phase %s is explained by what the run did: %#', ([phase, faults, casualties, advice]) => {
   const failures = [failure('a', 1, { phase } as Partial<Failure>)];
-  expect(failureRows({ configuration: {}, errors: [], failures, faults, casualties } as never)[0]?.sample).toBe(advice);
+  expect(failureRows({ configuration: {}, failures, faults, casualties } as never)[0]?.sample).toBe(advice);
 });
 
 test.each([
@@ -118,7 +110,7 @@ test.each([
   { loads: { a: { workload: { kind: 'function' } } }, clients: { http: { proxy: 'http://127.0.0.1:3128' } } },
 ])('a refused connection of a load with a proxy is blamed on the proxy: %#', (configuration) => {
   const stepFailures = 'clients' in configuration ? [failure('a', 2)] : [];
-  const rows = failureRows({ configuration, errors: [], faults: [], stepFailures, failures: [failure('a', 2), failure('b', 1)] });
+  const rows = failureRows({ configuration, faults: [], stepFailures, failures: [failure('a', 2), failure('b', 1)] });
   expect(rows.map(({ sample }) => sample)).toEqual([
     'nothing listens there: is the proxy running?',
     'nothing listens there: is the service running?',
@@ -128,7 +120,7 @@ test.each([
 test("the timeout of a flow's request is not blamed on operationTimeout, because its message names the limit", () => {
   const message = 'the stream did not end within 1.00s; to wait longer, raise the option timeout of the call';
   const failures = [failure('a', 1, { code: 'deadline-exceeded', message })];
-  const scenario = { configuration: { operationTimeoutMs: 2_000 }, faults: [], errors: [], failures };
+  const scenario = { configuration: { operationTimeoutMs: 2_000 }, faults: [], failures };
   expect(failureRows({ ...scenario, stepFailures: failures })[0]?.sample).toBe(message);
   expect(failureRows(scenario)[0]?.sample).toContain('operationTimeout');
 });
@@ -142,7 +134,12 @@ test.for([
   ['HTTP_403', 'why', { Cookie: '***' }, /^why; check the credentials in the header Cookie \(-H\)$/],
 ])('the advice for one URL on %s: %s', ([code, message, headers, advice]) => {
   const configuration = { loads: { a: { workload: { kind: 'http', method: 'GET', url: '/', headers } } } };
-  const [row] = failureRows({ configuration, faults: [], errors: [], failures: [failure('a', 1, { code, message })] });
+  const [row] = failureRows({
+    configuration,
+    routes: recordFixedRoutes(configuration.loads),
+    faults: [],
+    failures: [failure('a', 1, { code, message })],
+  });
   expect(row?.sample).toMatch(advice);
 });
 
@@ -163,5 +160,5 @@ test.for([
 test('a redirect that the client of a checked workload did not follow names the option of its requests', () => {
   const configuration = { loads: { a: { workload: { kind: 'registers', hasClient: true } } } };
   const failures = [failure('a', 1, { code: 'HTTP_307', message: 'redirects to http://db-2/key' })];
-  expect(failureRows({ configuration, faults: [], errors: [], failures })[0]?.sample).toMatch(/the option `redirects: 1`$/);
+  expect(failureRows({ configuration, faults: [], failures })[0]?.sample).toMatch(/the option `redirects: 1`$/);
 });

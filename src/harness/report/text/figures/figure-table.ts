@@ -32,7 +32,10 @@ export function briefColumns(rate: string, rows: readonly RouteRow[]): FigureCol
   const chosen = Object.keys(rows.find((row) => row.chosen)?.chosen ?? {})
     .filter((name) => name !== 'count')
     .map((name) => valueColumn(name, (row) => row.chosen?.[name], formatLatency));
-  return [...countColumns(rate, rows), ...(chosen.length > 0 ? chosen : timeColumns())];
+  const columns = [...countColumns(rate, rows), ...(chosen.length > 0 ? chosen : timeColumns())];
+  if (rows.every(({ dropped }) => dropped === 0)) return columns;
+  // On a narrow screen, the column `dropped` takes the room of the maximum.
+  return columns.map((column) => (column.head === 'max' ? { ...column, minScreenWidth: 79 } : column));
 }
 
 /** Returns all columns but the survey's, which take the place of the mean and the size. */
@@ -52,7 +55,7 @@ export function wholeColumns(scenario: ScenarioResult, rows: readonly RouteRow[]
   ];
 }
 
-/** Whether a figure of the table has a mark, such as '≤', which then needs a legend. */
+/** Whether a figure of the table has a mark, such as '≥', which then needs a legend. */
 export function hasMark({ rows }: Table, mark: string): boolean {
   return rows.some(({ cells }) => cells.slice(1).some((cell) => plainText(asMarkedCell(cell).text).includes(mark)));
 }

@@ -27,8 +27,6 @@ test('only the phases in which arrivals were dropped have lower bounds, and what
   const boundsOf = (loads: Parameters<typeof groupsOf>[0]['loads']) =>
     groupsOf({ statistics, loads }).flatMap(({ label, isLowerBound }) => (isLowerBound ? [label] : []));
   expect(boundsOf([{ ...load, droppedIn: ['fault'] }])).toEqual(['fault', 'buy']);
-  // Older results do not name the phase.
-  expect(boundsOf([load])).toEqual(['baseline', 'fault', 'buy', 'look']);
   expect(boundsOf([{ ...load, dropped: 0 }])).toEqual([]);
 });
 

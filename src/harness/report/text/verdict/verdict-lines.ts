@@ -214,7 +214,7 @@ function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string
   return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
 }
 
-const NO_DIAGNOSIS = 'no search for causes was made';
+const NO_DIAGNOSIS = 'no findings were recorded';
 
 const CHANGED: Record<Verdicts['changed'], string> = {
   unchecked: 'not compared with another commit',

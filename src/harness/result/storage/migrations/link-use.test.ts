@@ -1,12 +1,12 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { wentThroughLinks } from './link-use.ts';
-import type { ScenarioResult } from './schema.ts';
-import { readRun } from './storage/files.ts';
+import { inferLinkUse } from './link-use.ts';
+import type { ScenarioResult } from '../../schema.ts';
+import { readRun } from '../files.ts';
 
 async function readStored(pattern: string): Promise<ScenarioResult> {
-  const [path = pattern] = globSync(join(import.meta.dirname, '../../../releases', pattern));
+  const [path = pattern] = globSync(join(import.meta.dirname, '../../../../../releases', pattern));
   return (await readRun(path)).scenarios[0] as ScenarioResult;
 }
 
@@ -17,8 +17,13 @@ test.each([
   ['f7d9c935/results/*/run.json', true],
   ['b721629/results/*/run.json', true],
 ])('the stored run %s went through links: %s', async (pattern, expected) => {
-  expect(wentThroughLinks(await readStored(pattern))).toBe(expected);
+  expect((await readStored(pattern)).linkUse?.used).toBe(expected);
 });
+
+function wentThroughLinks(scenario: ScenarioResult): boolean | undefined {
+  inferLinkUse(scenario);
+  return scenario.linkUse?.used;
+}
 
 const faults = [{ kind: 'latency' }];
 
@@ -34,12 +39,12 @@ test.each([
   ['compose-file', { recordDetails: true }, undefined],
   ['processes', { faults: 'damaged' }, undefined],
 ])('an older result of %s with %j: %s', async (target, configuration, expected) => {
-  const { memberNetwork: _, ...stored } = await readStored('f7d9c935/links/read-calls-off.json');
+  const { memberNetwork: _, linkUse: _use, ...stored } = await readStored('f7d9c935/links/read-calls-off.json');
   expect(wentThroughLinks({ ...stored, target, configuration })).toBe(expected);
 });
 
 test('a private network has no links, and a recorded use counts before an inferred one', async () => {
-  const stored = await readStored('f7d9c935/links/read-calls-off.json');
+  const { linkUse: _, ...stored } = await readStored('f7d9c935/links/read-calls-off.json');
   expect(wentThroughLinks({ ...stored, memberNetwork: 'private' })).toBe(false);
   expect(wentThroughLinks({ ...stored, linkUse: { used: false } })).toBe(false);
 });
