@@ -48,7 +48,7 @@ test('a line for each series, where its level changed, what was not read, and ho
   );
   expect(out).toMatch(/actor\/ask heap +▁{13} .* within\n/);
   expect(out).toMatch(/actor\/tell-batch median +[▁-█]+ .* within\n/);
-  for (const reason of ['at most 1% show one', 'has schema version 0', 'has schema version 2', 'is cut off after 1000 bytes'])
+  for (const reason of ['at most 1% show one', 'does not fit its schema', 'has schema version 3', 'is cut off after 1000 bytes'])
     expect(out.replaceAll(/\s+/g, ' ')).toContain(reason);
   expect(out).not.toContain('steady');
 });

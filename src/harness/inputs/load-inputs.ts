@@ -103,7 +103,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
 /** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
 export function printCoverage({ flow, broken = [] }: LoadedInputs, exitCode: number, results?: readonly ScenarioResult[]): void {
   if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
-  const counts = results?.flatMap(({ requests = [], survey, configuration }) => {
+  const counts = results?.flatMap(({ requests, survey, configuration }) => {
     const alone = configuration['passes'] === 'survey' ? (survey?.routes ?? []) : [];
     return [...requests, ...alone.map(({ name, sent, failed }) => ({ name, count: sent, failed }))];
   });

@@ -75,19 +75,19 @@ export function tailPaths({ criticalPaths }: Pick<ScenarioTraces, 'criticalPaths
 }
 
 /** Returns the loads in which no operation succeeded. Reports show them before any other measurement. */
-export function loadsWithoutSuccess({ loads: all = [], status }: Pick<ScenarioResult, 'loads' | 'status'>): LoadResult[] {
+export function loadsWithoutSuccess({ loads: all, status }: Pick<ScenarioResult, 'loads' | 'status'>): LoadResult[] {
   return all.filter(({ ended, failed, dropped }) => ended === failed && (status === 'complete' || ended + dropped > 0));
 }
 
 /** Returns the loads whose workload has the option `check`. */
-export function loadsWithCheck({ configuration, loads = [] }: Pick<ScenarioResult, 'configuration' | 'loads'>): LoadResult[] {
+export function loadsWithCheck({ configuration, loads }: Pick<ScenarioResult, 'configuration' | 'loads'>): LoadResult[] {
   const options = configuration['loads'] as Record<string, { workload?: { isChecked?: boolean } }> | undefined;
   return loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
 }
 
 /** Whether a scenario has loads, and none of them had any success. */
 export function hasNoSuccess(scenario: Pick<ScenarioResult, 'loads' | 'status'>): boolean {
-  const { loads = [] } = scenario;
+  const { loads } = scenario;
   return loads.length > 0 && loadsWithoutSuccess(scenario).length === loads.length;
 }
 

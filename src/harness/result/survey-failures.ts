@@ -12,7 +12,7 @@ export function toErrorCode(failure = ''): string {
 
 /** Whether a route has failed under load with the same error as in the survey, so that one report of it is enough. */
 export function failsAlikeUnderLoad({ load, failure }: SurveyedRoute, scenario: ScenarioResult): boolean {
-  const hasError = scenario.failures?.some((each) => each.load === load && each.code === toErrorCode(failure)) === true;
+  const hasError = scenario.failures.some((each) => each.load === load && each.code === toErrorCode(failure));
   // The errors of a flow are listed without their routes, so there the survey says more.
   return hasError && showFixedRequests(scenario).has(load);
 }

@@ -17,7 +17,7 @@ const MAX_ERROR_LENGTH = 400;
 export function describeShortLoad(result: ScenarioResult): string[] {
   const { late = [], errors = [] } = Object.groupBy(listFailures(result), (row) => (isLate(row) ? 'late' : 'errors'));
   const fixed = showFixedRequests(result);
-  const unit = result.loads?.every(({ load }) => fixed.has(load)) === true ? 'requests' : 'iterations';
+  const unit = result.loads.every(({ load }) => fixed.has(load)) ? 'requests' : 'iterations';
   const describeShare = (rows: readonly FailureRow[]): string =>
     `in the survey's short load, ${formatCount(sum(rows, ({ count }) => count))} of ${formatCount(result.totals.started)} ${unit}`;
   const sentences: string[] = [];

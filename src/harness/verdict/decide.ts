@@ -97,7 +97,7 @@ function unprovenFaults({ faults, status }: ScenarioResult): Reason[] {
 function judgeLoads(scenario: ScenarioResult): Reason[] {
   const withoutSuccess = loadsWithoutSuccess(scenario);
   const isComplete = scenario.status === 'complete';
-  return (scenario.loads ?? []).flatMap((load, at): Reason[] => {
+  return scenario.loads.flatMap((load, at): Reason[] => {
     if (withoutSuccess.includes(load))
       return [{ kind: 'load-without-success', exitCode: isEndless(load, scenario) ? EXIT.passed : EXIT.thresholds, load: at }];
     const warning = { exitCode: EXIT.passed, load: at };
@@ -142,14 +142,14 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
   const reported = [...recovery, ...own].flatMap((reason) =>
     'subject' in reason && !isWarning(reason) ? [reason.subject?.load] : [],
   );
-  const unreported = isKnown ? [] : (scenario.loads ?? []).filter(({ load }) => ![...withoutSuccess, ...reported].includes(load));
+  const unreported = isKnown ? [] : scenario.loads.filter(({ load }) => ![...withoutSuccess, ...reported].includes(load));
   const outages = unreported.flatMap((load) => findOutages(scenario, load, limits));
   return [...recovery, ...own, ...outages, ...subjects.flatMap((subject) => noProgress(scenario, subject, limits) ?? [])];
 }
 
 function judgeThresholds(scenario: ScenarioResult): Reason[] {
   // If no operation succeeded, that is reported as its own reason. Missed thresholds on failures would only repeat it.
-  const isDown = hasNoSuccess(scenario) && !scenario.loads?.some((load) => isEndless(load, scenario));
+  const isDown = hasNoSuccess(scenario) && !scenario.loads.some((load) => isEndless(load, scenario));
   return scenario.thresholds.flatMap((result, threshold): Reason[] => {
     if (result.passed || (isDown && isAboutFailures(result))) return [];
     return [

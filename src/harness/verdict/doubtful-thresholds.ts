@@ -14,7 +14,7 @@ interface Written extends MetricSelector {
 }
 
 export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' | 'subjects' | 'ownMetrics'>): Reason[] {
-  // Without counted subjects, the recorded thresholds stand as they are.
+  // Without counted subjects, the recorded thresholds alone decide.
   if (scenario.subjects === undefined) return [];
   const written = scenario.thresholds.flatMap(({ metric, threshold, isDefault, script }, at): Written[] =>
     isDefault === true || script !== undefined

@@ -23,7 +23,7 @@ export function firstFailure(scenario: Faulted, watched: Watched): NotRecovered 
 }
 
 /** Judges one `after` phase. A scenario with several faults may have several such phases. */
-function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: number, endMs: number): NotRecovered | undefined {
+function failureIn({ faults, loads }: Faulted, watched: Watched, startMs: number, endMs: number): NotRecovered | undefined {
   const { subject, operations } = watched;
   const soFar = watched.periods.filter((period) => period.startMs < endMs);
   const before = tallyBefore(soFar.filter((period) => period.startMs < startMs));

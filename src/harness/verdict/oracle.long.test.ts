@@ -131,7 +131,7 @@ function withOnly(result: ScenarioResult, wishes: readonly Wish[]): ScenarioResu
     (each) =>
       each.isDefault !== true && wishes.some(({ metric, threshold }) => metric === each.metric && threshold === each.threshold),
   );
-  const { loads = [], subjects = [] } = result;
+  const { loads, subjects = [] } = result;
   const defaults = defaultThresholds({ loads, subjects, thresholds: own, saturatedLoad: undefined, isWhole: true });
   return { ...result, thresholds: [...own, ...defaults] };
 }

@@ -85,7 +85,7 @@ function answerCoveredThresholds(
     .map((each) => ({ ...topics.threshold(each), ...answer }));
 }
 
-function findQuestion(reason: Reason, { name, thresholds, checks, faults, loads = [] }: ScenarioResult): PlannedQuestion {
+function findQuestion(reason: Reason, { name, thresholds, checks, faults, loads }: ScenarioResult): PlannedQuestion {
   const topics = new ScenarioTopics(name);
   if ('threshold' in reason) return topics.threshold(known(thresholds[reason.threshold], 'the threshold of a reason'));
   switch (reason.kind) {
@@ -134,7 +134,7 @@ function listOutsideScope({ name, faults, skippedFaults = [], casualties = [] }:
 
 /** Lists the questions that the result has data on, each with whether that data shows it to hold. */
 function listEvidence(scenario: ScenarioResult): (readonly [PlannedQuestion, boolean])[] {
-  const { name, status, loads = [], thresholds, checks, faults, verdicts } = scenario;
+  const { name, status, loads, thresholds, checks, faults, verdicts } = scenario;
   const topics = new ScenarioTopics(name);
   const invalid = reasonsFor(scenario).filter(({ kind }) => kind === 'invalid');
   const isSound = status === 'complete' && invalid.every((reason) => isLateness(reason, scenario));

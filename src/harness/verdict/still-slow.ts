@@ -21,7 +21,7 @@ const TIMES: ReadonlySet<string> = new Set(['response_time', 'service_time', 're
  */
 export function findStillSlow(scenario: ScenarioResult): StillSlow[] {
   const { statistics, steps = [], subjects, saturation } = scenario;
-  // Results of releases without subjects keep the verdicts that they recorded.
+  // Without counted subjects, the recorded thresholds alone decide.
   if (subjects === undefined) return [];
   const successes = [...statistics, ...steps].filter(({ outcome, load }) => outcome === 'ok' && load !== saturation?.load);
   const operations = Map.groupBy(successes, ({ load, operation }) => `${load} ${operation}`).values();

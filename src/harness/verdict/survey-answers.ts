@@ -82,7 +82,7 @@ function listBlockedRoutes({ name, survey }: ScenarioResult): Question[] {
 }
 
 /** The load's own rules judge a route that fails under load too. */
-function failsOnlyInSurvey({ load, name, sent, failed }: SurveyedRoute, { requests = [] }: ScenarioResult): boolean {
+function failsOnlyInSurvey({ load, name, sent, failed }: SurveyedRoute, { requests }: ScenarioResult): boolean {
   const ofLoad = requests.filter((row) => row.load === load);
   // A load of one URL names its requests by their method alone.
   const named = ofLoad.find((row) => row.name === name) ?? (ofLoad.length <= 2 ? ofLoad[0] : undefined);

@@ -60,7 +60,7 @@ export function unknownRecovery(scenario: Faulted, watched: readonly Watched[], 
 }
 
 /** Whether the subject's load outlasts the faults and their recovery as the scenario plans them. A restart may take longer. */
-function plansRecovery({ configuration, loads = [] }: Faulted, { subject }: Watched, last: FaultWindow): boolean {
+function plansRecovery({ configuration, loads }: Faulted, { subject }: Watched, last: FaultWindow): boolean {
   const { faults = [], nemesis, recoveryMs = Infinity } = configuration as Partial<ValidScenario>;
   const plannedEnds = nemesis === undefined ? faults.map(({ atMs, durationMs }) => atMs + durationMs) : [last.endMs];
   const { endMs = 0, ranUntilMs = endMs } = loads.find(({ load }) => load === subject.load) ?? {};

@@ -30,7 +30,7 @@ export function growthOf(base: ScenarioResult, head: ScenarioResult, leastRatio:
 }
 
 /** Replaces a critical path's response time with the run's exact p50 or p99, because the sampled traces only approximate it. */
-function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath): CriticalPath {
+function timed({ headline, loads }: ScenarioResult, path: CriticalPath): CriticalPath {
   const entry = headline.find(({ phase, load }) => phase === path.phase && load === (loads.length > 1 ? path.load : undefined));
   const { bucket } = path;
   const isExact = (bucket === 'p50' || bucket === 'p99') && !restsOnFewSamples(entry?.timed ?? 0, bucket);
@@ -38,7 +38,7 @@ function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath
   return { ...path, responseMs: exactMs ?? path.responseMs };
 }
 
-function between(bucket: Growth['bucket'], base: CriticalPath, head: CriticalPath, { name, loads = [] }: ScenarioResult): Growth {
+function between(bucket: Growth['bucket'], base: CriticalPath, head: CriticalPath, { name, loads }: ScenarioResult): Growth {
   const match = matchStatements([...base.shares, ...head.shares].flatMap((each) => each.name ?? []));
   const matchPart = ({ part, kind, service, name: own }: PathShare): PathShare['part'] =>
     kind === 'statement' && own !== undefined && match(own) !== own ? `${service}: ${match(own)}` : part;

@@ -4,11 +4,10 @@ import { shortenStatement } from '../../../telemetry/statement-names.ts';
 
 /** Returns a function that gives a statement of either result the name under which the two are compared. */
 export function matchStatements(namesOfBoth: readonly string[]): (name: string) => string {
-  const asEval = (name: string): string => name.replace(/^EVALSHA/, 'EVAL');
-  const all = new Set(namesOfBoth.map(asEval));
+  const all = new Set(namesOfBoth);
   // A result that has reached its limit of size has shortened some names.
   return (name) => {
     const short = shortenStatement(name);
-    return short !== name && all.has(short) ? short : asEval(name);
+    return all.has(short) ? short : name;
   };
 }

@@ -37,7 +37,7 @@ export function alignRoutes(scenario: ScenarioResult, other: ScenarioResult): Sc
   };
 }
 
-function findOtherNames({ steps = [], routes = [] }: ScenarioResult, other: ScenarioResult): Map<string, string> {
+function findOtherNames({ steps = [], routes }: ScenarioResult, other: ScenarioResult): Map<string, string> {
   const inOther = new Set(other.steps?.map(nameCell).map(keyOf));
   const records = new Map(routes.map((route) => [keyOf(route), route]));
   const names = new Map<string, string>();

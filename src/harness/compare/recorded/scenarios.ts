@@ -128,7 +128,7 @@ function isArrivalRate(executor: string): boolean {
 /** Returns both failure rates if HEAD's is much higher, regardless of the scenario's thresholds. */
 export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonNullable<Comparison['moreFailures']> {
   const ofOperations = ({ totals: { ok, fail, info } }: ScenarioResult): number => (fail + info) / (ok + fail + info || 1);
-  const ofRequests = ({ requests: [all] = [] }: ScenarioResult): number => (all ? all.failed / (all.count || 1) : NaN);
+  const ofRequests = ({ requests: [all] }: ScenarioResult): number => (all ? all.failed / (all.count || 1) : NaN);
   // An iteration may succeed although its requests fail, and the other way round.
   return [ofRequests, ofOperations]
     .map((shareOf) => ({ scenario: head.name, base: shareOf(base), head: shareOf(head) }))

@@ -77,7 +77,7 @@ function findUndecided(reasons: readonly Reason[], scenario: ScenarioResult): Ou
 
 /** Counts the operations that a checker, a hook or a `check` has judged. */
 function countChecked(scenario: ScenarioResult): number {
-  const { checks, checked, loads = [], subjects = [] } = scenario;
+  const { checks, checked, loads, subjects = [] } = scenario;
   if (checked === undefined) return 0;
   // A hook judges what all operations together have left behind.
   if (checks.some(({ hook }) => hook !== undefined)) return checked.of;

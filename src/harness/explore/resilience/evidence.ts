@@ -82,7 +82,7 @@ export function gatherEvidence(
   };
   const isDone = (member: string): boolean =>
     knowledge.isJob(member) && exits.findLast((exit) => exit.member === member)?.code === 0;
-  const loadEndMs = Math.min(plan.durationMs, ...(result.loads ?? []).map(({ endMs = Infinity }) => endMs));
+  const loadEndMs = Math.min(plan.durationMs, ...result.loads.map(({ endMs = Infinity }) => endMs));
   const { failureMs, stopped } = plan;
   const run = { row, result, members, fault, stopped, exits, recoveryMs, mayRecoverLater: plan.allowedRecoveryMs > recoveryMs };
   const counts = (casualty: MemberFailure): boolean =>

@@ -76,7 +76,7 @@ export function isSlowWhenTimed(timed: ScenarioResult, { links, meanMs }: Sample
 
 /** The figures of a load that sends one URL are named by the method alone. */
 export function timedFigures(
-  { requests = [] }: ScenarioResult,
+  { requests }: ScenarioResult,
   route: Pick<SentRequest, 'load' | 'name'>,
 ): RequestFigures | undefined {
   const own = requests.filter(({ load }) => load === route.load);

@@ -32,7 +32,7 @@ export function percent(share: number): string {
 
 /** Returns how many requests of a sample's load and phase failed with its error code. */
 export function failureCount({ result, sample: { load, phase, code } }: Evidence): number {
-  const own = (result.failures ?? []).filter((each) => each.load === load && each.phase === phase && each.code === code);
+  const own = result.failures.filter((each) => each.load === load && each.phase === phase && each.code === code);
   return sum(own.map(({ count }) => count));
 }
 
@@ -87,7 +87,7 @@ export function hotFunction(
 export function whereWords({ load, phase, links }: Sample, result: ScenarioResult): string {
   const route = findUrlRoute(load, result);
   // The sentence about a route's own sample has named that route already.
-  const needsName = (result.loads?.length ?? 0) > 1 && load !== '' && (route === undefined || links?.route === undefined);
+  const needsName = result.loads.length > 1 && load !== '' && (route === undefined || links?.route === undefined);
   const words = [
     ...(needsName ? [route === undefined ? `load ${named(load)}` : named(route)] : []),
     ...(phase === 'baseline' ? [] : [`phase ${phase}`]),

@@ -126,7 +126,7 @@ function timedSamples(requests: readonly Request[], where: Where): Sample[] {
   ];
 }
 
-function failedSamples(requests: readonly Request[], where: Where, { failures = [] }: ScenarioResult): Sample[] {
+function failedSamples(requests: readonly Request[], where: Where, { failures }: ScenarioResult): Sample[] {
   const codes = new Set(
     failures.filter(({ load, phase }) => load === where.load && phase === where.phase).map(({ code }) => code),
   );

@@ -91,7 +91,7 @@ function buildVerdict({ exitCode, verdict, reasons, judgements, findings, faults
 }
 
 /** Returns the figures of each request of each load, and their total, which has neither label. */
-function buildFigures({ requests = [] }: PushedResult): Family[] {
+function buildFigures({ requests }: PushedResult): Family[] {
   const rows = requests
     .filter(({ load, name }) => (load === undefined) === (name === undefined))
     .map(({ load = '', name, ...figures }) => ({ ...figures, labels: name === undefined ? {} : { load, name } }));

@@ -69,7 +69,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
   const { name, status, statusReason, invalid, startedAt, durationMs, seed } = scenario;
   const reasons = reasonsFor(scenario);
   const judged = [
-    ...(scenario.loads ?? []).map((load, at): Case => {
+    ...scenario.loads.map((load, at): Case => {
       const reason = reasons.find((each) => each.kind === 'load-without-success' && each.load === at);
       const outcome = reason === undefined ? 'passed' : 'failure';
       const words = outcome === 'failure' ? noSuccessWords(load, scenario) : `${load.ok} of ${load.ended} operations succeeded`;
@@ -164,9 +164,9 @@ function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | unde
     case 'held-without-warm-up':
       return `threshold ${scenario.thresholds[reason.threshold]?.metric} holds with the warm-up`;
     case 'cut-off':
-      return `${nameLoad(scenario.loads?.[reason.load]?.load)} finishes its iterations`;
+      return `${nameLoad(scenario.loads[reason.load]?.load)} finishes its iterations`;
     case 'out-of-rows':
-      return `${nameLoad(scenario.loads?.[reason.load]?.load)} has enough rows`;
+      return `${nameLoad(scenario.loads[reason.load]?.load)} has enough rows`;
     default:
       return undefined;
   }

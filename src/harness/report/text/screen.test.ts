@@ -77,8 +77,8 @@ describe('the screen', () => {
       "
         get-localhost-3000  20.0s · seed 4711
 
-               count  ok/s  failed     p50     p95     p99     max
-          all  9,000   500      0%  3.52ms  6.61ms  10.0ms  29.8ms
+               count  ops/s  failed     p50     p95     p99     max
+          all  5,000    250      0%  2.30ms  4.14ms  6.40ms  16.8ms
 
           ✓ operations_failed  rate<0.01  0%
 

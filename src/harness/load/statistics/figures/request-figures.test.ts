@@ -31,7 +31,7 @@ for (let at = 0; at < 200; at++) {
   }
   recorder.ended({ ...ok, operation: 'function' });
 }
-const { requests = [], flows = [] } = requestFiguresOf(recorder, ['first', 'second'], times.during(PHASES));
+const { requests, flows = [] } = requestFiguresOf(recorder, ['first', 'second'], times.during(PHASES));
 
 test('there is a row for all requests, for each load, for each of its names, and for names that loads share', () => {
   expect(requests.map((row) => [row.load, row.name, row.count, row.failed, row.perSecond, row.timed, row.inWarmUp])).toEqual([

@@ -89,7 +89,7 @@ function fromLogs(evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   // With fewer than three failures, the two counts may match by chance.
   if (!SERVER_ERROR.test(sample.code ?? '') || failureCount(evidence) < MIN_OBSERVATIONS) return [];
-  const withSameCode = (result.failures ?? []).filter(({ code }) => code === sample.code);
+  const withSameCode = result.failures.filter(({ code }) => code === sample.code);
   const failures = sum(withSameCode, ({ count }) => count);
   const serviceOf = (member: string): string => result.memberResources?.find((each) => each.member === member)?.service ?? member;
   const errors = (result.logPatterns ?? [])

@@ -140,7 +140,7 @@ function countRequests({ timeline, requestTimeline = timeline }: ScenarioResult,
 }
 
 /** Returns the bytes that the service gets from its dependencies, and that the load gets, for each request. */
-function bytesPerRequest(service: string, { calls, network = [], requests = [], totals }: ScenarioResult): number {
+function bytesPerRequest(service: string, { calls, network = [], requests, totals }: ScenarioResult): number {
   const fetched = sum(calls?.byName ?? [], ({ from, responseBytes }) => (from === service ? responseBytes : 0));
   return (fetched + sum(network, ({ bytesReceived }) => bytesReceived)) / (requests[0]?.count ?? totals.started);
 }

@@ -75,7 +75,7 @@ export function keyFigures(scenario: ScenarioResult): Part {
   if (whole.ended + whole.dropped === 0) return undefined;
   const [before, during] = (['baseline', 'fault'] as const).map((phase) =>
     // The headline counts whole operations, so it says nothing about the requests of flows.
-    shown === scenario ? scenario.headline?.find((entry) => entry.phase === phase && entry.load === undefined) : undefined,
+    shown === scenario ? scenario.headline.find((entry) => entry.phase === phase && entry.load === undefined) : undefined,
   );
   return markup`<dl class="tiles">${KEY_FIGURES.map((figure) => {
     const { name, text, note } = figure;

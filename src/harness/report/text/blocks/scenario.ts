@@ -189,7 +189,7 @@ function shownFailures(scenario: ScenarioResult): FailureRow[] {
 
 /** Names an error, such as 'HTTP_500 in buyers, maybe applied'. */
 function failureName({ load, code, outcome }: FailureRow, scenario: ScenarioResult): string {
-  const { loads = [], script } = scenario;
+  const { loads, script } = scenario;
   const isUncertain = outcome === 'info' && script === undefined;
   return `${code}${loads.length > 1 && load !== undefined ? ` in ${labelLoad(load, scenario)}` : ''}${isUncertain ? ', maybe applied' : ''}`;
 }

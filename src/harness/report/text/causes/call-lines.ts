@@ -19,7 +19,7 @@ export function describeCallCount({ calls }: RouteCalls): string {
 
 /** Returns one sentence on the requests with the most calls, and one for each dependency. */
 export function callSentences(scenario: ScenarioResult, onlyFailing = false): string[] {
-  const { calls, survey, steps = [], requests: requestRows = [] } = scenario;
+  const { calls, survey, steps = [], requests: requestRows } = scenario;
   const dependencies = calls?.dependencies.filter((each) => each.calls > 0) ?? [];
   if (calls === undefined || dependencies.length === 0) return [];
   const routes = calls.routes.toSorted((a, b) => b.calls.max - a.calls.max);

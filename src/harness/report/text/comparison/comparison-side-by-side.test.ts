@@ -72,7 +72,7 @@ test('a row of --url shows its path, and keeps its ids', () => {
     row: 'GET',
     label: 'GET /orders?key=***',
   });
-  expect(showLoadRow('url1', { configuration })).toBe('GET /orders?key=***');
+  expect(showLoadRow('url1', RUNS[0].scenarios[0] as ScenarioResult)).toBe('GET /orders?key=***');
   for (const metric of ['/orders p50', 'steady GET p50', 'url1 GET baseline p50'])
     expect(trendsOf(RUNS, { refused: [], metric }).series).toMatchObject([{ label: 'steady GET /orders?key=*** p50' }]);
 });

@@ -8,7 +8,7 @@ import { OTHER_NAME } from './request-remarks.ts';
 
 /** Returns the total first, and then the iterations, loads, requests and steps. Empty if nothing ended. */
 export function figureRows(scenario: ScenarioResult): FigureRow[] {
-  const { requests, flows = [], loads = [], totals } = scenario;
+  const { requests, flows = [], loads, totals } = scenario;
   const [total] = requests;
   if (total === undefined || total.count + totals.dropped === 0) return [];
   const iterations = flows.filter(({ kind }) => kind === 'iteration');

@@ -41,7 +41,7 @@ export function headlineRows(scenario: Headlined): HeadlineRow[] {
 
 /** Returns the figures of each phase. If there were several faults, their own figures take the place of the phase `fault`. */
 export function listNamedEntries(scenario: Headlined): NamedEntry[] {
-  const { headline = [], requestHeadline, faults, faultRows } = scenario;
+  const { headline, requestHeadline, faults, faultRows } = scenario;
   const phases = (requestHeadline ?? headline).filter(({ load }) => load === undefined);
   return phases.flatMap((entry): NamedEntry | NamedEntry[] => {
     if (entry.phase === 'fault' && faultRows !== undefined)

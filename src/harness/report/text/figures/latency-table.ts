@@ -37,7 +37,7 @@ export interface Group {
 export function groupsOf({
   statistics: all,
   steps = [],
-  loads: results = [],
+  loads: results,
   ...context
 }: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'> & LoadContext): Group[] {
   const ok = all.filter(({ outcome }) => outcome === 'ok');

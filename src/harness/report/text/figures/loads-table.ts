@@ -8,7 +8,7 @@ import { findUrlRoute, theLoad } from '../../../result/shown-names.ts';
 import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
-export function loadsTable({ loads = [], configuration, routes }: ScenarioResult): Table {
+export function loadsTable({ loads, configuration, routes }: ScenarioResult): Table {
   const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
     {
       text: quote(labelLoad(load, { configuration, routes })),

@@ -29,7 +29,7 @@ interface OwnFigure {
 }
 
 /** Returns the figures of a scenario's streams, checks and custom metrics. Failed checks come first. */
-function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
+function ownFigures({ ownMetrics = [], streams = [], loads }: ScenarioResult): OwnFigure[] {
   const named = (name: string, load: string): string => (loads.length > 1 ? `${name} (${load})` : name);
   const all = [
     ...streams.map((each): OwnFigure => describeStream(each, named(each.operation, each.load))),

@@ -10,7 +10,7 @@ const MAX_NAMED = 3;
 /** Returns a sentence for each load with requests that did not end where they were sent. */
 export function redirectedLoads({
   network = [],
-  loads = [],
+  loads,
   subjects = [],
   reasons = [],
   ...context

@@ -46,7 +46,7 @@ export function isFailing({ failed, surveyed }: RouteRow): boolean {
 
 /** @param fixed the route of each load that sends one URL. Its figures are stored under its method alone. */
 function joinRoutes(scenario: ScenarioResult, fixed: ReadonlyMap<string, string>): RouteRow[] {
-  const { requests = [], loads = [], survey, calls, diagnosis } = scenario;
+  const { requests, loads, survey, calls, diagnosis } = scenario;
   const keyOf = (route: RouteId): string => (fixed.has(route.load) ? route.load : routeKey(route));
   const index = <Route extends RouteId>(routes: readonly Route[] = []): Map<string, Route> =>
     new Map(routes.map((route) => [keyOf(route), route]));
@@ -85,7 +85,7 @@ export function compareWorstRequests(one: SurveyedRoute | undefined, other: Surv
   return by(({ statements, calls }) => sum([statements, calls], (counts) => counts?.max ?? 0)) || by(({ timeMs }) => timeMs.max);
 }
 
-function costMs({ p50 = 0, timed = 0, surveyed }: RouteRow): number {
+function costMs({ p50 = 0, timed, surveyed }: RouteRow): number {
   return timed >= MIN_TIMED ? p50 : (surveyed?.figures?.timeMs.median ?? p50);
 }
 

@@ -21,7 +21,7 @@ export function describeConditions(scenario: ScenarioResult): string[] {
 
 /** Names other programs beside a threshold that slow responses may have failed. The page always names an overloaded machine. */
 export function describeCrowding(scenario: ScenarioResult): string[] {
-  const hasTimeouts = scenario.failures?.some((each) => isUnanswered([each])) === true;
+  const hasTimeouts = scenario.failures.some((each) => isUnanswered([each]));
   const mayBeCause = scenario.thresholds.some((each) => !each.passed && (hasTimeouts || !isAboutFailures(each)));
   const share = mayBeCause ? findCrowding(scenario) : undefined;
   if (share === undefined) return [];

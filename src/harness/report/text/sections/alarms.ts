@@ -55,7 +55,7 @@ export function scenarioAlarms(scenario: ScenarioResult): Alarm[] {
 function failedLoads(scenario: ScenarioResult): Alarm[] {
   // A load of a k6 script may only get a warning, which says the same.
   const warned = reasonsFor(scenario).flatMap((reason) =>
-    reason.kind === 'load-without-success' && isWarning(reason) ? [scenario.loads?.[reason.load]] : [],
+    reason.kind === 'load-without-success' && isWarning(reason) ? [scenario.loads[reason.load]] : [],
   );
   return loadsWithoutSuccess(scenario)
     .filter((load) => !warned.includes(load))

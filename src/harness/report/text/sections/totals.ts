@@ -33,7 +33,7 @@ export function totalSection(scenario: ScenarioResult): Section {
 }
 
 /** Whether the table of requests, which leaves out the warm-up, has another rate for the same operations. */
-function hasOtherRate({ totals, requests: [total] = [] }: ScenarioResult): boolean {
+function hasOtherRate({ totals, requests: [total] }: ScenarioResult): boolean {
   return (
     total?.count === totals.ok + totals.fail + totals.info && formatRate(total.okPerSecond) !== formatRate(totals.okPerSecond)
   );

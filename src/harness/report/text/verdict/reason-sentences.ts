@@ -25,7 +25,7 @@ export function describeWarnings(scenario: ScenarioResult): string[] {
 
 /** Names the routes behind a script's threshold on failures that has not held, the one with the most failures first. */
 export function describeFailureCauses(scenario: ScenarioResult): string[] {
-  const routes = scenario.requests?.filter(({ name }) => name !== undefined) ?? [];
+  const routes = scenario.requests.filter(({ name }) => name !== undefined);
   if (!hasFailedThreshold(scenario) || routes.length < 2) return [];
   return routes
     .filter(({ failed }) => failed > 0)
@@ -146,7 +146,7 @@ function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResu
 }
 
 function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): string {
-  const result = known(scenario.loads?.[reason.load], 'the load of a reason');
+  const result = known(scenario.loads[reason.load], 'the load of a reason');
   const { load, ended, cutOffInPause = 0, rowsRanOutAtMs = 0 } = result;
   if (reason.kind === 'cut-off')
     return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load, scenario)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop or --timeout to let them finish`;

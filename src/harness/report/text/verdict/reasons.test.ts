@@ -43,6 +43,7 @@ describe('in a few sentences', () => {
         startMs: 20_000,
         endMs: 21_000,
         unavailableMs: 900,
+        longestOutageMs: 900,
       });
     });
     expect(fault).toMatch(/^the worst of 2 faults, pause of leader \(n1\) at 20\.0s, for 1\.0s: no request succeeded for 900ms/);

@@ -107,7 +107,7 @@ function outageWords({ timeline }: ScenarioResult): string | undefined {
  * Describes the failures. Undefined if a load had no success at all, because the reasons for the exit code then describe them.
  */
 function failureWords(scenario: ScenarioResult): string | undefined {
-  const { headline = [], faults } = scenario;
+  const { headline, faults } = scenario;
   const all = headline.filter(({ load }) => load === undefined);
   const [worst] = all.toSorted((a, b) => b.failed - a.failed);
   if (worst === undefined || worst.failed === 0 || loadsWithoutSuccess(scenario).length > 0) return undefined;
@@ -122,7 +122,7 @@ function failureWords(scenario: ScenarioResult): string | undefined {
 
 /** Explains where the slowest requests spent their time. Prefers the requests that ran during a fault. */
 function slownessWords(scenario: ScenarioResult, needsCause: boolean): string | undefined {
-  const { traces, headline = [], faults } = scenario;
+  const { traces, headline, faults } = scenario;
   if (traces === undefined) return undefined;
   const paths = tailPaths(traces);
   const met = paths.filter(({ phase }) => phase === 'fault');

@@ -113,7 +113,7 @@ function unjudgedWords({ status }: ScenarioResult): string {
 }
 
 /** Counts the successes, such as '150 of 200 operations succeeded'. Empty without loads. */
-function successWords({ loads = [], subjects }: ScenarioResult): string[] {
+function successWords({ loads, subjects }: ScenarioResult): string[] {
   const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   const { count, words } = refusalsOf(subjects);
   return loads.length === 0
@@ -158,7 +158,7 @@ function correctWords(scenario: ScenarioResult): string {
  * Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has that option.
  */
 function ownCheckWords(scenario: ScenarioResult): string[] {
-  const { failures = [] } = scenario;
+  const { failures } = scenario;
   const judged = loadsWithCheck(scenario);
   if (judged.length === 0) return [];
   const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
