@@ -10,6 +10,7 @@ import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparisonPage } from '../../page/comparison-page.ts';
 import { renderComparison } from './comparison-text.ts';
+import { withRows } from '../../../result/testing/sample-run.ts';
 
 const TERMINAL = { colour: false, width: 120 };
 const configuration = { loads: { url1: { workload: { kind: 'http', method: 'GET', url: 'http://shop/orders?key=hunter2' } } } };
@@ -24,7 +25,7 @@ function waiting(ms: number, speed: number): Run {
     id: `waits-${ms}`,
     environment: { ...emptyRun().environment, git: { commit: `abcd${ms}`, dirty: false } },
     yardstick: { version: 1, arithmetic: speed, allocation: 1, memory: 1, systemCall: speed, fsync: speed, loopback: speed },
-    scenarios: [{ ...(sample().scenarios[0] as ScenarioResult), configuration, statistics }],
+    scenarios: [withRows({ ...(sample().scenarios[0] as ScenarioResult), configuration, statistics })],
   });
 }
 
@@ -71,7 +72,7 @@ test('a row of --url shows its path, and keeps its ids', () => {
     row: 'GET',
     label: 'GET /orders?key=***',
   });
-  expect(showLoadRow('url1', { configuration })).toBe('GET /orders?key=***');
+  expect(showLoadRow('url1', RUNS[0].scenarios[0] as ScenarioResult)).toBe('GET /orders?key=***');
   for (const metric of ['/orders p50', 'steady GET p50', 'url1 GET baseline p50'])
     expect(trendsOf(RUNS, { refused: [], metric }).series).toMatchObject([{ label: 'steady GET /orders?key=*** p50' }]);
 });

@@ -113,7 +113,7 @@ function unjudgedWords({ status }: ScenarioResult): string {
 }
 
 /** Counts the successes, such as '150 of 200 operations succeeded'. Empty without loads. */
-function successWords({ loads = [], subjects }: ScenarioResult): string[] {
+function successWords({ loads, subjects }: ScenarioResult): string[] {
   const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   const { count, words } = refusalsOf(subjects);
   return loads.length === 0
@@ -158,7 +158,7 @@ function correctWords(scenario: ScenarioResult): string {
  * Describes the result of a workload's `check` option, such as 'check found 3 wrong responses'. Empty if no load has that option.
  */
 function ownCheckWords(scenario: ScenarioResult): string[] {
-  const { failures = [] } = scenario;
+  const { failures } = scenario;
   const judged = loadsWithCheck(scenario);
   if (judged.length === 0) return [];
   const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
@@ -214,7 +214,7 @@ function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string
   return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
 }
 
-const NO_DIAGNOSIS = 'no search for causes was made';
+const NO_DIAGNOSIS = 'no findings were recorded';
 
 const CHANGED: Record<Verdicts['changed'], string> = {
   unchecked: 'not compared with another commit',
