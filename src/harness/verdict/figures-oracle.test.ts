@@ -11,6 +11,7 @@ import { failureShares, requestTimes } from '../gate/subjects/scenarios/figures/
 import { figureRows } from '../report/text/figures/figure-rows.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
 import { type Logged, type SimulatedLoad, type SimulatedRun, simulate, type Simulation } from './testing/simulated-run.ts';
+import { asJson } from '../compare/testing/documents.ts';
 
 const SEED = Number(process.env['VERDICT_SEED'] ?? (isNightly ? Math.floor(systemClock.wallTime()) % 1e9 : 1));
 const ROUNDS = isNightly ? 40 : 3;
@@ -185,7 +186,7 @@ const SAMPLE = { ...sampleRun(), microbenchmarks: [] };
 /** Checks the rows of `compare`, `history` and the gate. The requests of flows wait in no client, so the log has their times. */
 function expectSharedRows({ result, requests }: SimulatedRun, oracle: ReturnType<typeof oracleOf>): void {
   const run = { ...SAMPLE, scenarios: [{ ...result, status: 'complete' as const }] };
-  const compared = compareRuns(run, run);
+  const compared = asJson(compareRuns(run, run));
   const { series } = trendsOf([run], { refused: [] });
   const gated = [...requestTimes(result), ...failureShares(result)];
   for (const { kind, label, name } of figureRows(result).filter((row) => row.kind === 'request' && row.name !== 'function')) {

@@ -8,7 +8,7 @@ import { emptyRun, responseTimes, sample } from '../testing/recordings.ts';
 import { trendsOf } from '../trends/trends.ts';
 import { compareRuns } from './compare.ts';
 import { withRows } from '../../result/testing/sample-run.ts';
-import { asJson, checked } from '../testing/documents.ts';
+import { asJson } from '../testing/documents.ts';
 
 const [STEADY] = sample().scenarios as [ScenarioResult];
 const CRASH = known(sample().scenarios.flatMap(({ faults }) => faults)[0], 'the sample has a crash');
@@ -28,7 +28,7 @@ test.for<[string, boolean, number, string]>([
   ['got links and is faster', true, 1, 'faster'],
 ])('a HEAD that %s', ([, hasLinks, medianMs, verdict]) => {
   const comparison = compareRuns(record(!hasLinks), record(hasLinks, {}, medianMs));
-  expect(comparison.measurements[0]?.verdict).toBe(verdict);
+  expect(asJson(comparison).measurements[0]?.verdict).toBe(verdict);
   expect(openingOf([comparison])).toMatchObject({ symbol: verdict === 'slower' ? '!' : '?', exitCode: 0 });
 });
 
@@ -72,7 +72,7 @@ test('another rate leaves nothing to compare, and the headline says so', () => {
     faults: [CRASH],
   });
   const comparison = compareRuns(record(true, atRate(1)), record(false, atRate(2), 100));
-  expect(comparison.measurements.filter(({ verdict }) => verdict !== 'incomparable')).toEqual([]);
+  expect(asJson(comparison).measurements.filter(({ verdict }) => verdict !== 'incomparable')).toEqual([]);
   expect(openingOf([comparison]).words).toMatch(/^the times are undecided/);
 });
 

@@ -1,16 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { type Comparison, comparisonSchema } from '../../result/documents/comparison.ts';
+import { type ComparisonDocument, comparisonSchema } from '../../result/documents/comparison.ts';
 import type { Environment, Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, normal, recorded, responseTimes, sample } from '../testing/recordings.ts';
 import { withRows } from '../../result/testing/sample-run.ts';
 import { migrateRun } from '../../result/storage/migrations/run.ts';
+import { asJson } from '../testing/documents.ts';
 
-const compare = (base: Run, head: Run) => compareRuns(base, head);
+const compare = (base: Run, head: Run) => asJson(compareRuns(base, head));
 const readAsVersion1 = (run: Run) => migrateRun({ ...run, schemaVersion: 1 }) as Run;
-const words = ({ measurements }: Comparison) =>
+const words = ({ measurements }: ComparisonDocument) =>
   Object.fromEntries(measurements.map(({ name, metric, verdict }) => [`${name} ${metric}`, verdict]));
 
 /** Two recordings, in which the second multiplies the times of the named benchmarks. */

@@ -5,7 +5,7 @@ import { emptyRun, sample } from '../testing/recordings.ts';
 import { comparisonBlocks } from '../../report/text/blocks/comparison.ts';
 import { trendsOf } from '../trends/trends.ts';
 import { withRows } from '../../result/testing/sample-run.ts';
-import { asJson, checked } from '../testing/documents.ts';
+import { asJson } from '../testing/documents.ts';
 
 function composed(id: string, more: Partial<ScenarioResult>): Run {
   const [steady] = sample().scenarios as [ScenarioResult];

@@ -8,6 +8,7 @@ import { byImportance } from '../text/comparison/change.ts';
 import { openingOf } from '../text/comparison/comparison-format.ts';
 import { scenarioAlarms } from '../text/sections/alarms.ts';
 import { flowRun, rowOf } from './testing/flow-run.ts';
+import { asJson } from '../../compare/testing/documents.ts';
 
 function record(failed: number, homeMs: number) {
   const run = flowRun();
@@ -34,7 +35,7 @@ test("a comparison's headline names another route that got slower", () => {
     exitCode: 94,
     words: expect.stringMatching(/GET \/ is up to 5\.0 times slower/),
   });
-  const ofOrders = comparison.measurements.filter(({ row }) => row?.includes('POST /orders'));
+  const ofOrders = asJson(comparison).measurements.filter(({ row }) => row?.includes('POST /orders'));
   expect(new Set(ofOrders.map(({ verdict }) => verdict))).toEqual(new Set(['incomparable']));
 });
 

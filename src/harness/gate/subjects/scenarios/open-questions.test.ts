@@ -107,7 +107,7 @@ test.for([1, 2, 3])(
     const head = (start: number) => ({ slowdown: start === 0 && seed === 3 ? 1.4 : 1 });
     const { gate } = await simulateGate({ seed, noise: BUSY, head });
     const margin = Number(/^nothing got slower by more than (\d+)%$/.exec(gateHeadline(gate))?.[1]);
-    const rows = gateChanges(gate).filter(({ subject }) => subject.notRequired !== true);
+    const rows = gateChanges(gate).filter(({ row }) => row.notRequired !== true);
     expect(rows.length).toBeGreaterThan(10);
     for (const { base, head, ratio, statistics } of rows) {
       const [low, high] = statistics.interval.split(' to ').map(Number.parseFloat);

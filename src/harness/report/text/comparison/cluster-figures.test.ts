@@ -8,7 +8,7 @@ import { findLargest } from './change.ts';
 import { trendChanges } from './trend-changes.ts';
 import { openingOf } from './comparison-format.ts';
 import { describeLead } from './comparison-side-by-side.ts';
-import { checked } from '../../../compare/testing/documents.ts';
+import { asJson, checked } from '../../../compare/testing/documents.ts';
 
 const sample = sampleRun();
 const crash = sample.scenarios.find(({ faults }) => faults.length > 0);
@@ -44,7 +44,7 @@ test.each([
   [{ entries: 2.2, electionMs: 250 }, ['no clear change', 'no clear change']],
   [{ entries: 5, electionMs: 1_150 }, ['better', 'no clear change']],
 ])('%j is not worse', (head, verdicts) => {
-  expect(compare(head).cluster?.map(({ verdict }) => verdict)).toEqual(verdicts);
+  expect(asJson(compare(head)).cluster?.map(({ verdict }) => verdict)).toEqual(verdicts);
 });
 
 test('a busier machine is named as a possible cause', () => {
@@ -53,7 +53,9 @@ test('a busier machine is named as a possible cause', () => {
 
 test('runs at different rates are not compared', () => {
   const configuration = { ...crash.configuration, loads: { registers: { rate: 80 } } };
-  const { cluster, measurements } = compare({ entries: 1, configuration, machineFit: { size: 'reduced', rateShare: 0.4 } });
+  const { cluster, measurements } = asJson(
+    compare({ entries: 1, configuration, machineFit: { size: 'reduced', rateShare: 0.4 } }),
+  );
   expect(cluster).toBeUndefined();
   expect(measurements.find(({ kind }) => kind === 'scenario')).toMatchObject({
     verdict: 'incomparable',
@@ -85,7 +87,9 @@ test('the batch size of invalid runs does not lead, however far it moved', () =>
 
 test("more of a member's own counter is shown, and is not called worse", () => {
   const comparison = compareCosts({ hits: 5 });
-  expect(comparison.cluster).toContainEqual(expect.objectContaining({ name: 'cache_hits_total', isOwnCounter: true, head: 5 }));
+  expect(asJson(comparison).cluster).toContainEqual(
+    expect.objectContaining({ name: 'cache_hits_total', isOwnCounter: true, head: 5 }),
+  );
   expect(openingOf([comparison]).words).not.toContain('worse');
 });
 

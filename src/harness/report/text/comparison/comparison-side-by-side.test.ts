@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { compareRuns } from '../../../compare/recorded/compare.ts';
 import { emptyRun, sample } from '../../../compare/testing/recordings.ts';
 import { trendsOf } from '../../../compare/trends/trends.ts';
-import type { Measurement } from '../../../result/documents/comparison.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { showLoadRow } from '../../../result/shown-names.ts';
@@ -11,6 +10,8 @@ import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparisonPage } from '../../page/comparison-page.ts';
 import { renderComparison } from './comparison-text.ts';
 import { withRows } from '../../../result/testing/sample-run.ts';
+import { asJson } from '../../../compare/testing/documents.ts';
+import type { RecordedTimeRow } from '../../../result/documents/recorded-rows.ts';
 
 const TERMINAL = { colour: false, width: 120 };
 const configuration = { loads: { url1: { workload: { kind: 'http', method: 'GET', url: 'http://shop/orders?key=hunter2' } } } };
@@ -57,8 +58,9 @@ test('a slower machine puts a longer wait in doubt, and does not make it the sam
 test('a tail that grew much more than the median leads', () => {
   const comparison = compareRuns(RUNS[0], RUNS[1]);
   const tail = {
-    ...(comparison.measurements[0] as Measurement),
+    ...(comparison.measurements[0] as RecordedTimeRow),
     metric: 'url1 GET baseline p99',
+    figure: 'p99',
     head: { value: 460 },
     ratio: 2.3,
   };
@@ -67,7 +69,7 @@ test('a tail that grew much more than the median leads', () => {
 });
 
 test('a row of --url shows its path, and keeps its ids', () => {
-  expect(COMPARISONS[0]?.measurements[0]).toMatchObject({
+  expect(asJson(COMPARISONS[0]).measurements[0]).toMatchObject({
     metric: 'url1 GET baseline p50',
     row: 'GET',
     label: 'GET /orders?key=***',

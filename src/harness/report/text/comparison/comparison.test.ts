@@ -1,14 +1,23 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { concludeComparison, COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
-import { COMPARISON_VERSION, type Comparison, type Measurement } from '../../../result/documents/comparison.ts';
+import { COMPARISON_VERSION, type Comparison } from '../../../result/documents/comparison.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparison } from './comparison-text.ts';
+import type { RecordedTimeRow } from '../../../result/documents/recorded-rows.ts';
+import { checked } from '../../../compare/testing/documents.ts';
 
-const time = (name: string, verdict: Measurement['verdict'], ratio: number, more: Partial<Measurement> = {}): Measurement => ({
+const time = (
+  name: string,
+  verdict: RecordedTimeRow['verdict'],
+  ratio: number,
+  more: Partial<RecordedTimeRow> = {},
+): RecordedTimeRow => ({
+  type: 'recorded time',
   kind: 'microbenchmark',
-  name,
+  experiment: name,
   metric: 'median',
+  figure: more.metric ?? '',
   unit: 'ns',
   better: 'lower',
   base: { value: 1_420, interval95: [1_400, 1_440] },
@@ -20,10 +29,12 @@ const time = (name: string, verdict: Measurement['verdict'], ratio: number, more
 });
 
 /** A scenario's number without a ratio. */
-const single = (metric: string, reason: string, verdict: Measurement['verdict']): Measurement => ({
+const single = (metric: string, reason: string, verdict: RecordedTimeRow['verdict']): RecordedTimeRow => ({
+  type: 'recorded time',
   kind: 'scenario',
-  name: 'steady',
+  experiment: 'steady',
   metric,
+  figure: metric,
   unit: 'per second',
   better: 'higher',
   base: { value: 1_000 },
@@ -40,17 +51,20 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
     base: { value: 13.8 },
     head: { value: 13.9 },
   } as const;
-  const failed: Measurement = {
+  const failed: RecordedTimeRow = {
+    type: 'recorded time',
     kind: 'microbenchmark',
-    name: 'pool/with',
+    experiment: 'pool/with',
+    figure: '',
     metric: 'median',
     unit: 'ns',
     better: 'lower',
     base: { value: 569 },
-    verdict: 'incomparable',
+    verdict: 'undecided',
+    isIncomparable: true,
     reason: 'failed in HEAD: PoolClosedError: the pool is closed',
   };
-  return {
+  return checked({
     schema: 'windtunnel-comparison',
     schemaVersion: COMPARISON_VERSION,
     base: { id: '20261122T160259Z-eb14d2c', startedAt: '2026-11-22T16:02:59.000Z', commit: 'eb14d2c0f5', dirty: false },
@@ -62,11 +76,11 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
     measurements: [
       time('actor/ask', 'slower', 2.4),
       time('actor/tell', 'faster', 0.31),
-      time('actor/tell', 'inconclusive', 1.2, { metric: 'p99' }),
+      time('actor/tell', 'undecided', 1.2, { metric: 'p99' }),
       time('breaker/execute', 'same', 1.01),
       failed,
       time('steady', 'same', 1, p50),
-      single('knee', 'each run has only one value, so there is no confidence interval', 'inconclusive'),
+      single('knee', 'each run has only one value, so there is no confidence interval', 'undecided'),
     ],
     counts: [
       {
@@ -103,7 +117,7 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
     ],
     exit: { code: 94, reasons: ['raft/propose: 4 messages per operation became 4.01'] },
     ...more,
-  };
+  });
 }
 
 describe('the text', () => {
@@ -141,7 +155,7 @@ describe('the text', () => {
   });
 
   test('a time that cannot be compared is not counted as unchanged', () => {
-    const measurements = [time('actor/ask', 'same', 1.01), time('raft/new', 'incomparable', 1.5)];
+    const measurements = [time('actor/ask', 'same', 1.01), time('raft/new', 'undecided', 1.5, { isIncomparable: true })];
     expect(renderComparison(comparison({ measurements }), { colour: false, width: 100 })).toContain(
       '1 other time without a clear change, and 1 undecided time: --all lists them',
     );

@@ -135,7 +135,9 @@ test('the comment has one row for a slower request, and the page counts failed r
 test('a result without rows is compared by its histograms, under the ids of earlier releases', () => {
   const older = runWith();
   Object.assign(older.scenarios[0] as object, { requests: undefined, flows: undefined, calls: undefined, network: undefined });
-  const { measurements, onlyInBase, onlyInHead } = asJson(compareRuns(migrateRun({ ...older, schemaVersion: 1 }) as Run, runWith({ ms: 150 })));
+  const { measurements, onlyInBase, onlyInHead } = asJson(
+    compareRuns(migrateRun({ ...older, schemaVersion: 1 }) as Run, runWith({ ms: 150 })),
+  );
   expect([...onlyInBase, ...onlyInHead]).toEqual([]);
   expect(measurements.find(({ metric }) => metric === 'default GET /orders p50')?.verdict).toBe('slower');
   expect(measurements.find(({ metric }) => metric === 'default function baseline p50')?.row).toBe('iterations');
