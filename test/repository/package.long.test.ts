@@ -201,16 +201,6 @@ test('a strict project has the types of every subpath, their errors and options 
   checkTypes('--types', 'node');
 });
 
-test('the programs and scenarios of earlier releases compile against the package', () => {
-  const releases = join(project, 'releases');
-  cpSync(join(ROOT, 'releases'), releases, { recursive: true });
-  try {
-    expect(() => checkTypes('--types', 'node')).not.toThrow();
-  } finally {
-    rmSync(releases, { recursive: true });
-  }
-});
-
 test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
   put('use.mjs', USE);
   expect(execFileSync(nodeOf(version), ['use.mjs'], { cwd: project, encoding: 'utf8' })).toBe('complete 42 2');

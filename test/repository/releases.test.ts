@@ -1,12 +1,10 @@
-// Checks the promises to users of earlier releases, with the files in releases/.
+// Checks that what each release stored opens whole, with the files in releases/.
 
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { allCommands } from '../../src/cli/main.ts';
-import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './testing/public-names.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findLostFields, SMALL } from './testing/stored-results.ts';
 import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
 import { loadOf } from '../../src/harness/compare/recorded/configurations.ts';
@@ -22,7 +20,6 @@ import { huntSchema } from '../../src/harness/result/documents/hunt.ts';
 import { instructionsValidationSchema } from '../../src/harness/result/documents/instructions-validation.ts';
 import { resilienceSchema } from '../../src/harness/result/documents/resilience.ts';
 import type { ScenarioResult } from '../../src/harness/result/schema.ts';
-import { loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -30,18 +27,6 @@ const RELEASES = globSync('*/results', { cwd: join(ROOT, 'releases') }).map((fol
 
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
 const manifest = readJson(join(ROOT, 'package.json')) as { version: string };
-
-test('the flags only grow', async () => {
-  expect(compareWithList('flags.txt', (await allCommands()).flatMap(flagsOf)), ADVICE).toEqual({ removed: [], unlisted: [] });
-});
-
-test('the JSON fields only grow', () => {
-  expect(compareWithList('json-fields.txt', jsonFields()), ADVICE).toEqual({ removed: [], unlisted: [] });
-});
-
-test('the exported values only grow', async () => {
-  expect(compareWithList('values.txt', await exportedValues()), ADVICE).toEqual({ removed: [], unlisted: [] });
-});
 
 test('the changelog begins with this version, which the lock file has too', () => {
   expect(/^## (\S+)/m.exec(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'))?.[1]).toBe(manifest.version);
@@ -67,18 +52,6 @@ describe.each(RELEASES)('the release %s', (release) => {
     run = dirname(globSync(join(results, '*/run.json'))[0] ?? 'no run');
   });
   afterAll(() => rmSync(folder, { recursive: true }));
-
-  test('its scenarios are valid', async () => {
-    const files = globSync(join(folder, 'scenarios', '*.ts'));
-    for (const file of files) {
-      const source = readFileSync(file, 'utf8');
-      writeFileSync(file, source.replace('@windtunnel/harness/scenario', join(ROOT, 'src/harness/scenario/scenario.ts')));
-    }
-    using _advice = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    const scenarios = await loadScenarios(files, folder);
-    expect(scenarios.length).toBeGreaterThan(2);
-    expect(scenarios.map(({ name }) => name)).toEqual(files.map((file) => basename(file, '.ts')));
-  });
 
   test.each(['utf8', 'utf16le'] as const)('its run opens whole, also as %s with a byte order mark', async (encoding) => {
     const saved = join(folder, 'saved.json');

@@ -4,7 +4,7 @@
 export const SMALL = {
   name: 'small',
   description: 'One node is paused under a light load.',
-  cluster: { nodes: 1 },
+  system: { kind: 'reference', nodes: 1 },
   warmup: '0s',
   recovery: '1s',
   operationTimeout: '10s',

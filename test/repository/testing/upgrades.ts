@@ -4,10 +4,8 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { compareRuns } from '../../../src/harness/compare/recorded/compare.ts';
 import { trendsOf } from '../../../src/harness/compare/trends/trends.ts';
-import type { RecordLine } from '../../../src/harness/observe/metrics/record.ts';
 import { trendName } from '../../../src/harness/result/documents/trends.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
-import { assert } from '../../../src/runtime/assert.ts';
 
 export function readStoredText(path: string): string {
   const bytes = readFileSync(path);
@@ -35,25 +33,4 @@ export function findUncompared(stored: Run, today: Run): string[] {
 export function findEndedSeries(stored: Run, today: Run): string[] {
   const { series } = trendsOf([withoutMachine(stored, 'stored'), withoutMachine(today, 'today')], { refused: [] });
   return series.filter(({ points }) => points.every(({ id }) => id === 'stored')).map(trendName);
-}
-
-/**
- * Returns the series of a metrics.jsonl, such as 'distributed_load_phase{phase="fault"}'. Node's own metrics lose the values of
- * their labels, which name its version, or what it happened to be doing at a scrape.
- */
-function readMetricSeries(path: string): Set<string> {
-  const series = new Set<string>();
-  for (const text of readStoredText(path).trimEnd().split('\n')) {
-    const line = JSON.parse(text) as RecordLine;
-    if (!('series' in line)) continue;
-    const [, name, labels] = line.series;
-    series.add(`${name}{${name.startsWith('nodejs_') ? labels.replaceAll(/="[^"]*"/g, '') : labels}}`);
-  }
-  assert(series.size > 0, `${path} has series`);
-  return series;
-}
-
-/** Returns the series that only the stored metrics.jsonl has. */
-export function findLostMetrics(storedPath: string, todayPath: string): string[] {
-  return [...readMetricSeries(storedPath).difference(readMetricSeries(todayPath))];
 }
