@@ -9,8 +9,7 @@ import { isRunning, processNamespace, startTimeOf } from './process-identity.ts'
 const NAME = /^windtunnel-[a-z-]+-(\d+)-(\d+)-(\w*)-[A-Za-z0-9]{6}$/;
 
 /** Folder names include the host and the PID namespace, because containers may share a temporary folder, but not process ids. */
-const HOST = hostname().replaceAll(/\W/g, '_');
-const PLACE = `${HOST}_${processNamespace()}`;
+const PLACE = `${hostname().replaceAll(/\W/g, '_')}_${processNamespace()}`;
 
 /** Creates a temporary folder, and returns its real path, as Node uses for modules. `purpose` must be in lower case. */
 export function makeTemporaryFolder(purpose: string, parent = tmpdir()): string {
@@ -28,6 +27,5 @@ export function abandonedFolders(): string[] {
 /** Whether `makeTemporaryFolder` gave this name to a process of this host that has ended. */
 export function isAbandoned(name: string): boolean {
   const [, pid, startTime, place] = NAME.exec(name) ?? [];
-  // Folder names of earlier releases have only the host, without the PID namespace.
-  return (place === PLACE || place === HOST) && !isRunning(Number(pid), Number(startTime));
+  return place === PLACE && !isRunning(Number(pid), Number(startTime));
 }

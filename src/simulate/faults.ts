@@ -3,7 +3,7 @@
 import { assert, unreachable } from '../runtime/assert.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
-import type { OwnStatus } from '../reference/raft/core.ts';
+import type { RaftStatus } from '../reference/raft/core.ts';
 import type { Members, SimulatedMachine } from './machine.ts';
 import type { SimulatedNetwork } from './network.ts';
 import type { Transcript } from './transcript.ts';
@@ -177,7 +177,7 @@ export class Faults {
   }
 
   /** Draws new members: voters leave, learners become voters, and other nodes become learners. */
-  #otherMembers({ configuration }: OwnStatus): Members {
+  #otherMembers({ configuration }: RaftStatus): Members {
     const { machines, random } = this.#options;
     const { voters, learners = [] } = configuration;
     const outside = machines.map(({ id }) => id).filter((id) => !voters.includes(id) && !learners.includes(id));

@@ -15,7 +15,7 @@ import { type PeerLinks, Replica, type ReplicaOptions, type Said } from '../refe
 import type { SnapshotFiles } from '../reference/node/snapshot-files.ts';
 import { SimulatedLogFolder } from './simulated-log-folder.ts';
 import { Pool } from '../reference/pool/pool.ts';
-import type { OwnStatus } from '../reference/raft/core.ts';
+import type { RaftStatus } from '../reference/raft/core.ts';
 import type { Message, NodeId, Recovery } from '../reference/raft/protocol.ts';
 import { RpcError } from '../reference/rpc/errors.ts';
 import { readMessage, writeMessage } from '../reference/rpc/peer-wire.ts';
@@ -125,7 +125,7 @@ export class SimulatedMachine {
   }
 
   /** Undefined while the node starts or is down. */
-  get status(): OwnStatus | undefined {
+  get status(): RaftStatus | undefined {
     return this.#process?.replica?.host.status;
   }
 
@@ -241,7 +241,7 @@ export class SimulatedMachine {
   }
 
   /** Changes the members of the cluster, if this node leads. */
-  changeMembers(choose: (status: OwnStatus) => Members): void {
+  changeMembers(choose: (status: RaftStatus) => Members): void {
     const { status } = this;
     if (status?.role !== 'leader') return;
     this.#process?.replica?.mailbox.tell({ type: 'input', input: { type: 'change-configuration', ...choose(status) } });

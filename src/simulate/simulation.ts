@@ -7,7 +7,7 @@ import { every } from '../runtime/clock.ts';
 import { Random } from '../runtime/random.ts';
 import { VirtualClock } from '../runtime/virtual-clock.ts';
 import { formatConfiguration, isSameSet } from '../reference/raft/configuration.ts';
-import type { OwnStatus } from '../reference/raft/core.ts';
+import type { RaftStatus } from '../reference/raft/core.ts';
 import type { NodeId } from '../reference/raft/protocol.ts';
 import { DamagedStoreError, type Said } from '../reference/node/replica.ts';
 import type { Query, QueryAnswer } from '../reference/rpc/wire.ts';
@@ -225,14 +225,14 @@ class Simulation {
   async #gather(): Promise<void> {
     const everybody = this.#machines.map(({ id }) => id);
     const random = new Random(this.#seed);
-    const next = ({ configuration: { voters, learners = [] } }: OwnStatus): Members => {
+    const next = ({ configuration: { voters, learners = [] } }: RaftStatus): Members => {
       const outside = everybody.filter((id) => !voters.includes(id) && !learners.includes(id));
       if (outside.length > 0 || learners.length === 0) return { voters, learners: [...learners, ...outside] };
       // Promote one learner at a time, so that one that has not caught up does not block the others.
       const promoted = random.pick(learners);
       return { voters: [...voters, promoted], learners: learners.filter((id) => id !== promoted) };
     };
-    const isWhole = ({ role, configuration, configurationIndex, commitIndex }: OwnStatus) =>
+    const isWhole = ({ role, configuration, configurationIndex, commitIndex }: RaftStatus) =>
       role === 'leader' &&
       isSameSet(configuration.voters, everybody) &&
       !configuration.outgoing &&
@@ -473,7 +473,7 @@ class Simulation {
   }
 }
 
-function agrees(status: OwnStatus, leader: OwnStatus): boolean {
+function agrees(status: RaftStatus, leader: RaftStatus): boolean {
   return (
     status.term === leader.term &&
     status.leader === leader.id &&

@@ -1,7 +1,7 @@
 // Wraps the consensus core of every node, to check and record each step.
 
 import type { Clock } from '../runtime/clock.ts';
-import { RaftCore, type OwnStatus } from '../reference/raft/core.ts';
+import { RaftCore, type RaftStatus } from '../reference/raft/core.ts';
 import { formatEffect, formatInput } from '../reference/raft/format.ts';
 import type { RaftOptions } from '../reference/raft/options.ts';
 import type { Effect, Input, NodeId, Recovery } from '../reference/raft/protocol.ts';
@@ -61,7 +61,7 @@ export class Watch {
     this.#conduct.checkLease(this.properties.view(id), remainingMs / this.#machineOf(id).rate);
   }
 
-  step(id: NodeId, input: Input, take: () => Effect[], status: () => OwnStatus): Effect[] {
+  step(id: NodeId, input: Input, take: () => Effect[], status: () => RaftStatus): Effect[] {
     this.steps++;
     const view = this.properties.view(id);
     if (input.type === 'disk-lost' || input.type === 'recovery-recorded')
@@ -91,7 +91,7 @@ class WatchedCore extends RaftCore {
       this.#id,
       input,
       () => super.step(input, nowMs),
-      () => this.ownStatus,
+      () => this.status,
     );
     if (input.type !== 'message' && nowMs !== undefined && this.leaseEndMs > nowMs)
       this.#watch.checkLease(this.#id, this.leaseEndMs - nowMs);

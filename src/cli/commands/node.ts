@@ -15,7 +15,7 @@ import { encodeOtlp } from '../../telemetry/otlp-encoder.ts';
 import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
 import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
-import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
+import { Tracing } from '../../telemetry/tracing.ts';
 import {
   type CommandDefinition,
   flag,
@@ -27,7 +27,6 @@ import {
   text,
   wholeNumber,
 } from '../command.ts';
-import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../cluster/node-trace-receiver.ts';
 import { readTiming, TIMING_OPTIONS } from '../cluster/timing-options.ts';
 
 const OPTIONS = {
@@ -80,11 +79,6 @@ const OPTIONS = {
     description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
   },
   'fault-control': { description: 'let faults be injected through standard input (with --exit-with-parent)' },
-  recovering: { description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
-  'trace-receiver': {
-    placeholder: 'URL',
-    description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
-  },
 } satisfies OptionSpecs;
 
 type NodeInvocation = Invocation<typeof OPTIONS>;
@@ -103,7 +97,7 @@ export const node: CommandDefinition<typeof OPTIONS> = {
     let restart = Promise.resolve();
     const start = async () => {
       await running?.stop();
-      running = await startNode({ ...options, lostDisk: running === undefined && flag(invocation, 'recovering') });
+      running = await startNode(options);
     };
     const startAgain = () => start().catch(() => end(EXIT.error));
     const options: NodeOptions = {
@@ -132,11 +126,7 @@ export const node: CommandDefinition<typeof OPTIONS> = {
     if (flag(invocation, 'exit-with-parent')) {
       // The pipe closes when the parent process exits, for whatever reason.
       process.stdin.on('end', () => end(EXIT.passed)).on('error', () => end(EXIT.passed));
-      createInterface({ input: process.stdin }).on('line', (line) => {
-        const wanted = wantedTraces(line);
-        if (wanted === undefined) say(obey(line, injections));
-        else void Promise.resolve(traced?.receiver?.send(wanted.want)).then(() => wanted.answer && say({ event: 'spans-sent' }));
-      });
+      createInterface({ input: process.stdin }).on('line', (line) => say(obey(line, injections)));
     }
     const code = await ended;
     injections?.end();
@@ -152,7 +142,10 @@ export const node: CommandDefinition<typeof OPTIONS> = {
     if (endsAlone) await running?.handOver();
     await running?.stop();
     cancelKill();
-    if (traced !== undefined) say({ event: 'traces', ...(await closeTracing(traced)) });
+    if (traced !== undefined) {
+      await traced.tracing.close(TRACES_TIMEOUT_MS);
+      say({ event: 'traces', ...traced.tracing.counts });
+    }
     process.stdin.destroy();
     return code;
   },
@@ -213,20 +206,18 @@ const TRACES_TIMEOUT_MS = 2_000;
 
 interface NodeTracing {
   readonly tracing: Tracing;
-  readonly receiver: TraceReceiver | undefined;
   readonly options: Pick<NodeOptions, 'tracer' | 'traceCounts' | 'takeSpans'>;
 }
 
 async function tracingOf(invocation: NodeInvocation, id: string): Promise<NodeTracing | undefined> {
-  const [traces, receiver] = [text(invocation, 'traces'), text(invocation, 'trace-receiver')];
-  if (traces === undefined && receiver === undefined && !flag(invocation, 'keep-spans')) return undefined;
+  const traces = text(invocation, 'traces');
+  if (traces === undefined && !flag(invocation, 'keep-spans')) return undefined;
   const resource = resourceFrom(process.env, NODE_SERVICE, { 'service.instance.id': id });
   const destination = traces === undefined ? undefined : parseTraceDestination(traces, process.env);
   const tracing = await Tracing.start({ resource, destination });
   const origin = resourceOf(resource);
   return {
     tracing,
-    receiver: receiver === undefined ? undefined : await openTraceReceiver(receiver, tracing, resource),
     options: {
       tracer: tracing.tracer,
       traceCounts: () => tracing.counts,
@@ -235,13 +226,6 @@ async function tracingOf(invocation: NodeInvocation, id: string): Promise<NodeTr
       },
     },
   };
-}
-
-async function closeTracing({ tracing, receiver }: NodeTracing): Promise<TraceCounts> {
-  const [wanted] = await Promise.all([receiver?.close(TRACES_TIMEOUT_MS), tracing.close(TRACES_TIMEOUT_MS)]);
-  const { counts } = tracing;
-  if (wanted === undefined) return counts;
-  return { ...counts, ...wanted, exported: counts.exported + wanted.exported, dropped: counts.dropped + wanted.dropped };
 }
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;

@@ -2,8 +2,8 @@ import { errorMessage } from '../../runtime/error-message.ts';
 
 export abstract class ActorError extends Error {
   abstract readonly code: string;
-  /** @deprecated Use `maybeApplied`, which `retry` and the checked workloads read. */
-  abstract readonly mayHaveHappened: boolean;
+  /** Whether a handler may have acted on the message. If false, sending it again is safe. */
+  abstract readonly maybeApplied: boolean;
   /** The actor that the message was sent to. */
   readonly actorId: string;
 
@@ -12,17 +12,12 @@ export abstract class ActorError extends Error {
     this.name = new.target.name;
     this.actorId = actorId;
   }
-
-  /** Whether a handler may have acted on the message. If false, sending it again is safe. */
-  get maybeApplied(): boolean {
-    return this.mayHaveHappened;
-  }
 }
 
 /** The mailbox was full, and its policy is not to wait. */
 export class MailboxFullError extends ActorError {
   readonly code = 'mailbox-full';
-  readonly mayHaveHappened = false;
+  readonly maybeApplied = false;
   readonly capacity: number;
 
   constructor(actorId: string, capacity: number) {
@@ -34,7 +29,7 @@ export class MailboxFullError extends ActorError {
 /** The actor was stopped before it reached the message. */
 export class ActorStoppedError extends ActorError {
   readonly code = 'actor-stopped';
-  readonly mayHaveHappened = false;
+  readonly maybeApplied = false;
 
   constructor(actorId: string) {
     super(actorId, `actor '${actorId}' is stopped or about to stop; the message was not handled`);
@@ -44,7 +39,7 @@ export class ActorStoppedError extends ActorError {
 /** No reply came in time. If the handler had not begun by then, it never will. */
 export class AskTimeoutError extends ActorError {
   readonly code = 'ask-timeout';
-  readonly mayHaveHappened: boolean;
+  readonly maybeApplied: boolean;
   readonly timeoutMs: number;
 
   constructor(actorId: string, timeoutMs: number, begun: boolean) {
@@ -53,14 +48,14 @@ export class AskTimeoutError extends ActorError {
       `actor '${actorId}' did not reply within ${timeoutMs} ms; its handler ${begun ? 'had begun' : 'had not begun and will not'}`,
     );
     this.timeoutMs = timeoutMs;
-    this.mayHaveHappened = begun;
+    this.maybeApplied = begun;
   }
 }
 
 /** The handler threw `cause` before it replied. */
 export class AskFailedError extends ActorError {
   readonly code = 'ask-failed';
-  readonly mayHaveHappened = true;
+  readonly maybeApplied = true;
 
   constructor(actorId: string, cause: unknown) {
     super(actorId, `actor '${actorId}' failed before it replied: ${errorMessage(cause)}`, {
@@ -72,7 +67,7 @@ export class AskFailedError extends ActorError {
 /** An actor with this id has not finished stopping. Nothing was spawned. */
 export class DuplicateActorError extends ActorError {
   readonly code = 'duplicate-actor';
-  readonly mayHaveHappened = false;
+  readonly maybeApplied = false;
 
   constructor(actorId: string) {
     super(actorId, `there is already an actor with id '${actorId}'`);
@@ -82,7 +77,7 @@ export class DuplicateActorError extends ActorError {
 /** The system is shutting down. Nothing was spawned. */
 export class SystemShutDownError extends ActorError {
   readonly code = 'system-shut-down';
-  readonly mayHaveHappened = false;
+  readonly maybeApplied = false;
 
   constructor(systemName: string, actorId: string) {
     super(actorId, `actor system '${systemName}' is shutting down and spawns no more actors`);
@@ -93,7 +88,7 @@ export class SystemShutDownError extends ActorError {
 export class StopTimeoutError extends ActorError {
   override readonly name = 'StopTimeoutError';
   readonly code = 'stop-timeout';
-  readonly mayHaveHappened = true;
+  readonly maybeApplied = true;
 
   constructor(actorId: string, callback: string, timeoutMs: number) {
     super(

@@ -24,7 +24,6 @@ export class DataFolderError extends ExpectedError {
     | 'in-use'
     | 'damaged-identity'
     | 'damaged-record'
-    | 'not-lost'
     | 'unusable';
   constructor(code: DataFolderError['code'], message: string, options?: ErrorOptions) {
     super(message, options);

@@ -4,7 +4,6 @@ import { writeSync } from 'node:fs';
 import { mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { known } from '../../runtime/assert.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 
 export interface LogFile {
@@ -36,41 +35,8 @@ export interface LogFolder {
   sync(): Promise<void>;
 }
 
-/** A file that a user has wrapped. Wrappers for the first release know nothing of `write`. */
-type WrappedFile = Omit<LogFile, 'write'> & Partial<Pick<LogFile, 'write'>>;
-
 /** Puts something between the log and its files. */
-export type AroundLog = (folder: LogFolder) => Omit<LogFolder, 'open' | 'create'> & {
-  open(name: string): Promise<WrappedFile>;
-  create(name: string): Promise<WrappedFile>;
-};
-
-/** Wraps a folder. Where a wrapped file has no `write`, that goes straight to the file below. */
-export function wrapFolder(folder: LogFolder, around: AroundLog): LogFolder {
-  const below = new Map<string, LogFile>();
-  const remember = (name: string, file: LogFile) => (below.set(name, file), file);
-  const wrapped = around({
-    ...folder,
-    open: async (name) => remember(name, await folder.open(name)),
-    create: async (name) => remember(name, await folder.create(name)),
-  });
-  const complete = (name: string, file: WrappedFile): LogFile => {
-    const inner = below.get(name);
-    below.delete(name);
-    if (file.write === undefined) {
-      const direct = known(inner, `a file that aroundLog makes itself needs 'write': ${name}`);
-      file.write = (offset, bytes) => direct.write(offset, bytes);
-    }
-    return file as LogFile;
-  };
-  return {
-    list: () => wrapped.list(),
-    open: async (name) => complete(name, await wrapped.open(name)),
-    create: async (name) => complete(name, await wrapped.create(name)),
-    remove: (name) => wrapped.remove(name),
-    sync: () => wrapped.sync(),
-  };
-}
+export type AroundLog = (folder: LogFolder) => LogFolder;
 
 /** Opens a folder of the file system. A missing one is made durably. */
 export async function openLogFolder(path: string): Promise<LogFolder> {

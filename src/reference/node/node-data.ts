@@ -12,7 +12,7 @@ import { isUnusableFile } from '../store/connection.ts';
 import { openStore, type Store } from '../store/store.ts';
 import { type Canary, forgetfulFolder } from './canary.ts';
 import { DataFolderError } from './data-folder.ts';
-import { type AroundLog, openLogFolder, wrapFolder } from './log-files.ts';
+import { type AroundLog, openLogFolder } from './log-files.ts';
 import { LogDamagedError } from './log-replay.ts';
 import { openLog, type RaftLog } from './log.ts';
 import { openMembershipRecord, recordFilesOf } from './membership-record.ts';
@@ -100,7 +100,7 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
     hiddenThrough: await contradictionOf(join(folder, STORE)),
     onFsync: metrics.onFsync,
     around(files) {
-      const wrapped = wrapFolder(files, aroundLog);
+      const wrapped = aroundLog(files);
       return canaries.has('ack-before-fsync') ? forgetfulFolder(wrapped, clock) : wrapped;
     },
   }).catch((error: unknown) => {

@@ -14,7 +14,6 @@ import { isUnusableFile } from '../store/connection.ts';
 import { NodeAddresses } from './addresses.ts';
 import type { Canary } from './canary.ts';
 import { openDataFolder } from './data-folder.ts';
-import { declareLostDisk } from './deprecated.ts';
 import { startHttpServer } from './http-server.ts';
 import type { AroundLog } from './log-files.ts';
 import { type NodeData, openNodeData } from './node-data.ts';
@@ -29,7 +28,6 @@ import { DamagedStoreError, Replica, type Said } from './replica.ts';
 import { findTimingProblem, type NodeTiming, toRaftTiming } from './timing.ts';
 
 export { DataFolderError } from './data-folder.ts';
-export { LostLogError } from './deprecated.ts';
 export { DamagedDataError } from './node-data.ts';
 export type { NodeEvent } from '../rpc/node-event.ts';
 export type { ServerTls } from '../../runtime/grpc-access.ts';
@@ -64,11 +62,6 @@ export interface NodeOptions extends NodeTiming {
   readonly leaseClockRatio?: number | undefined;
   readonly clock: Clock;
   readonly random: Random;
-  /**
-   * The node has lost its disk, and must recover before it votes. Only for a folder without a log.
-   * @deprecated A node finds this out by itself.
-   */
-  readonly lostDisk?: boolean;
   readonly canaries?: ReadonlySet<Canary>;
   /** Injects faults between the log and its files. */
   readonly aroundLog?: AroundLog | undefined;
@@ -148,7 +141,6 @@ async function assemble(options: NodeOptions, cleanup: AsyncDisposableStack): Pr
   const shared = share(options, cleanup);
   const { say } = shared;
   const data = await openNodeData({ ...shared, folder: folder.path, nodes: [id, ...peers.keys()] });
-  if (options.lostDisk === true) Object.assign(data, { record: await declareLostDisk(data, options.clock) });
   const readers = startReaders(shared, data);
   for (const canary of shared.canaries) say({ event: 'canary', canary });
   const replica = connectReplica(shared, data);

@@ -2,7 +2,7 @@
 // this file tracks the waiting callers.
 
 import { isSameConfiguration } from '../raft/configuration.ts';
-import type { OwnStatus } from '../raft/core.ts';
+import type { RaftStatus } from '../raft/core.ts';
 import type { Configuration, Input, NodeId } from '../raft/protocol.ts';
 import type { Leadership } from '../rpc/backend.ts';
 import { RpcError } from '../rpc/errors.ts';
@@ -35,7 +35,7 @@ export class OperatorRequests {
   }
 
   /** Returns the input for consensus, or undefined if the request was answered at once. */
-  begin(request: OperatorRequest, status: OwnStatus): Input | undefined {
+  begin(request: OperatorRequest, status: RaftStatus): Input | undefined {
     // A change that was just committed makes room for another one.
     this.settle(status);
     if (request.type === 'transfer') {
@@ -62,7 +62,7 @@ export class OperatorRequests {
     this.#changes.pop()?.request.reject(new RpcError('cluster-not-ready', reason));
   }
 
-  settle({ role, leader, term, configuration, configurationIndex, commitIndex }: OwnStatus): void {
+  settle({ role, leader, term, configuration, configurationIndex, commitIndex }: RaftStatus): void {
     if (role !== 'leader' && leader !== undefined) for (const { resolve } of this.#transfers.splice(0)) resolve({ leader, term });
     const isCertain = configurationIndex <= commitIndex;
     this.#changes = this.#changes.filter(({ request, wanted }) => {

@@ -5,7 +5,7 @@ import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { InFlight } from '../../runtime/in-flight.ts';
 import { sum } from '../../runtime/sum.ts';
-import type { RaftCore, OwnStatus } from '../raft/core.ts';
+import type { RaftCore, RaftStatus } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
 import { type Leader, RpcError } from '../rpc/errors.ts';
 import type { SpanRequest } from '../rpc/peer-wire.ts';
@@ -146,15 +146,15 @@ export class RaftHost {
   constructor(core: RaftCore, ports: HostPorts) {
     this.#core = core;
     this.#ports = ports;
-    this.#commitIndex = core.ownStatus.commitIndex;
+    this.#commitIndex = core.status.commitIndex;
   }
 
   configurationAt(index: number): Configuration {
     return this.#core.configurationAt(index);
   }
 
-  get status(): OwnStatus {
-    return this.#core.ownStatus;
+  get status(): RaftStatus {
+    return this.#core.status;
   }
 
   /** Number of writes proposed but not yet applied. */
@@ -211,7 +211,7 @@ export class RaftHost {
 
   #tellSettled(): void {
     if (this.#settling.length === 0) return;
-    const { role, appliedIndex, lastIndex } = this.#core.ownStatus;
+    const { role, appliedIndex, lastIndex } = this.#core.status;
     if (role === 'leader' && appliedIndex < lastIndex) return;
     for (const resolve of this.#settling.splice(0)) resolve();
   }
@@ -390,7 +390,7 @@ export class RaftHost {
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
     if (this.#toApply.length > 0 && !this.#applying && this.#isApplyDue) void this.#orFail(this.#apply());
     this.#tellSettled();
-    if (this.#operators.areWaiting) this.#operators.settle(this.#core.ownStatus);
+    if (this.#operators.areWaiting) this.#operators.settle(this.#core.status);
   }
 
   /**
@@ -399,7 +399,7 @@ export class RaftHost {
    */
   get #isApplyDue(): boolean {
     if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MAX_ENTRIES_PER_APPLY) return true;
-    return this.#reads.size > 0 || this.#core.ownStatus.role === 'leader';
+    return this.#reads.size > 0 || this.#core.status.role === 'leader';
   }
 
   /** Writes all queued records in one append. Records that arrive meanwhile go into the next append. */

@@ -13,7 +13,6 @@ import { StateMachine } from '../store/state-machine.ts';
 import { openStore } from '../store/store.ts';
 import { plain } from '../store/testing/edge-writes.ts';
 import { openDataFolder } from './data-folder.ts';
-import { type AroundLog, type LogFile, wrapFolder } from './log-files.ts';
 import { type LogFolderOptions, openLog } from './log.ts';
 import { CLUSTER_ID, filesOf, unpackFolder } from './testing/stored-folders.ts';
 import { beginUpgrade, upgradeStore } from './upgrade.ts';
@@ -113,20 +112,6 @@ test('openStore upgrades a store by itself, and its node still knows the rules o
   expect(await versionsIn()).toEqual([0]);
   change(`update _windtunnel_meta set format = ${FORMAT + 1}`);
   await expect(openStore({ path: store })).rejects.toThrow(`has format ${FORMAT + 1}`);
-});
-
-test('a wrapper of files that was written for the first release still works', async () => {
-  unpackFolder('b721629-stopped', base);
-  const older = (file: LogFile) => (Reflect.deleteProperty(file, 'write'), file);
-  const around: AroundLog = (files) => ({
-    ...files,
-    open: async (name) => older({ ...(await files.open(name)) }),
-    create: async (name) => older({ ...(await files.create(name)) }),
-  });
-  const log = await openOwnLog({ around: (files) => wrapFolder(files, around) });
-  await log.append([{ hardState: { term: 9, votedFor: 'n1' }, entries: [] }]);
-  await log.close();
-  expect((await readLog()).hardState.term).toBe(9);
 });
 
 test('a store that is ahead of its log stays as it is', async () => {

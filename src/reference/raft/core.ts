@@ -54,19 +54,7 @@ export interface FollowerStatus {
   readonly inflight: number;
 }
 
-/** A status that may be written by hand. `status` of the core always has `followers`, with their type. */
-export interface RaftStatus extends OwnStatus {
-  /** @deprecated Use `followers` of the core. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- one release omits it and others read it, which only `any` allows.
-  readonly followers?: any;
-}
-
-interface StatusWithFollowers extends OwnStatus {
-  /** @deprecated Use `followers` of the core, which makes no copy. */
-  readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
-}
-
-export interface OwnStatus {
+export interface RaftStatus {
   readonly id: NodeId;
   readonly role: Role;
   readonly term: number;
@@ -169,15 +157,8 @@ export class RaftCore {
     return this.#settle();
   }
 
-  get status(): StatusWithFollowers {
-    const followers = new Map<NodeId, FollowerStatus>();
-    for (const [id, { matchIndex, nextIndex, state, inflight }] of this.followers)
-      followers.set(id, { matchIndex, nextIndex, state, inflight });
-    return Object.assign(this.ownStatus, { followers });
-  }
-
-  /** `status` without the copy of the followers, for a host that asks at every request. */
-  get ownStatus(): OwnStatus {
+  /** A copy of this node's own state. `followers` has what a leader knows of the others. */
+  get status(): RaftStatus {
     const state = this.#state;
     const leader = state.role.name === 'leader' ? state.role : undefined;
     const unconfirmed = leader === undefined ? 0 : leader.queuedReads.length + (leader.confirming?.reads.length ?? 0);
@@ -199,6 +180,11 @@ export class RaftCore {
       recovers: recovers(state),
       lacksState: state.lacksState,
     };
+  }
+
+  /** The same as `status`. */
+  get ownStatus(): RaftStatus {
+    return this.status;
   }
 
   /** What a leader knows of each follower. Empty on other nodes. */

@@ -62,8 +62,6 @@ export type NodeEvent = { readonly time: number; readonly node: string } & (
   | { readonly event: 'injection-refused'; readonly request: number; readonly problem: string }
   /** Spans of sampled traces since the start: sent, or dropped for lack of room or on the way. */
   | { readonly event: 'traces'; readonly exported: number; readonly dropped: number; readonly problem?: string }
-  /** Answers a request for spans on standard input; see `node --trace-receiver`. */
-  | { readonly event: 'spans-sent' }
   | { readonly event: 'fatal'; readonly message: string }
   | { readonly event: 'stopped'; readonly reason: string }
 );
