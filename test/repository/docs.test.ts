@@ -103,7 +103,7 @@ describe('examples', () => {
     expect(errors).toEqual([]);
   });
 
-  test('are given for every exported function and class, except errors and what is deprecated', async () => {
+  test('are given for every exported function and class, except errors', async () => {
     const { program, checker } = compiled;
     const tagsByName = new Map<string, string[]>();
     for (const entry of ENTRIES) {
@@ -120,7 +120,7 @@ describe('examples', () => {
       }
     }
     expect([...tagsByName.keys()]).toEqual(expect.arrayContaining(['processes', 'CircuitBreaker']));
-    const without = [...tagsByName].filter(([, tags]) => !tags.includes('example') && !tags.includes('deprecated'));
+    const without = [...tagsByName].filter(([, tags]) => !tags.includes('example'));
     expect(without.map(([name]) => name)).toEqual([]);
   });
 

@@ -232,8 +232,7 @@ describe('systems', () => {
   });
 
   test('a kind imports no other kind, and in the harness only the registry, the inputs and the scenario API import a kind', () => {
-    const mayImport =
-      /^src\/(cli\/|harness\/inputs\/|harness\/(systems\/registry|scenario\/(scenario|released-types|discover))\.ts)/;
+    const mayImport = /^src\/(cli\/|harness\/inputs\/|harness\/(systems\/registry|scenario\/(scenario|discover))\.ts)/;
     expect(
       importsWhere(
         (file, imported) => kindOf(imported) !== undefined && kindOf(imported) !== kindOf(file) && !mayImport.test(file),

@@ -47,7 +47,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     tests: ['faults/**/*.test.ts'],
     exclude: [
       // These files choose the time, the targets and the options of a fault, or judge the system.
-      'faults/**/{member-failures,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
+      'faults/**/{member-failures,fault-kind,fault-options,giving-up,leaders,on-packets,partition-shape}.ts',
       'faults/**/{presence,registry,selector,traffic-options}.ts',
       // These files damage real files.
       'faults/**/{corrupt-file,damaged-files,damaged-files.test}.ts',

@@ -2,15 +2,15 @@
 
 import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
+import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { Direction } from '../links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
 import type { MemberFailure } from '../result/schema.ts';
 import type { Evidence } from './proofs/evidence.ts';
 import type { Leaders } from './proofs/leaders.ts';
 import type { Selector } from './members/selector.ts';
-import type { Part, With } from '../systems/parts.ts';
+import { type Part, PARTS, type With } from '../systems/parts.ts';
 import type { Member } from '../systems/running-system.ts';
-import { type OLD_NEEDS, type OldNames, partNamed } from './old-names.ts';
 import type { FaultSurroundings } from './proofs/surroundings.ts';
 import type { LinkScope } from './network/traffic.ts';
 
@@ -23,19 +23,19 @@ export type Befalls =
   /** Traffic, either of the `target` with others or `between` two sides. */
   | 'links';
 
-type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
+type Needs = readonly Part[];
 /**
  * The parts of a system that a fault lists in `needs`, as a type. If the list's length is unknown, no part is guaranteed to
  * exist.
  */
-type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & Part;
+type Needed<N extends Needs> = number extends N['length'] ? never : N[number];
 
 export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
   FaultSurroundings,
   'system' | 'interrupted'
 > {
   /** The parts of the system. All parts listed in the fault's `needs` are defined. */
-  readonly system: With<Has> & OldNames;
+  readonly system: With<Has>;
   /** The fault's options, with defaults applied and durations in milliseconds. */
   readonly options: Options;
   /** Names of the members that the fault acts on. */
@@ -142,6 +142,7 @@ export interface FaultKind<
 
 /**
  * Defines a kind of fault. Scenario files may export their own.
+ * @throws ConfigurationError if `needs` names an unknown part
  * @example
  * ```ts
  * import { defineFault } from '@windtunnel/harness/scenario';
@@ -164,7 +165,12 @@ export function defineFault<
   const N extends Needs = Needs,
 >(definition: FaultDefinition<Kind, Shape, B, N>): FaultKind<Kind, Shape, B> {
   const { options = {} as Shape, needs = [], impact = 'disturbed' } = definition;
-  return { ...definition, describes: 'fault', options, needs: needs.map(partNamed), impact };
+  for (const part of needs) {
+    if (Object.hasOwn(PARTS, part)) continue;
+    const parts = Object.keys(PARTS).join(', ');
+    throw new ConfigurationError(`the fault '${definition.kind}' needs '${part}', which no system has. The parts are: ${parts}`);
+  }
+  return { ...definition, describes: 'fault', options, needs, impact };
 }
 
 /** One end of the traffic that a fault acts on. 'load' stands for the load. */

@@ -50,7 +50,6 @@ import { withoutSecrets } from '../result/storage/secrets.ts';
 import type { LoadSilences, Subject } from '../result/parts/subjects.ts';
 import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
-import { toOldOptions } from '../scenario/old-options.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import type { ThresholdTags } from '../scenario/thresholds.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
@@ -418,8 +417,7 @@ function configurationOf({
   script: _script,
   ...scenario
 }: ValidScenario): Record<string, unknown> {
-  const stored = { ...scenario, ...toOldOptions(scenario.system) };
-  return withoutSecrets(JSON.parse(JSON.stringify(stored)) as Record<string, unknown>, secretOptions(scenario));
+  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
 }
 
 type KnownParts = 'seed' | 'members' | 'startedWallMs' | 'recorder' | 'network' | 'tracker' | 'times' | 'watch';

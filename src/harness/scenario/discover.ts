@@ -19,7 +19,6 @@ import { bareNumberWarnings } from './bare-numbers.ts';
 import type { PreparedUsers } from '../k6/valid-script.ts';
 import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';
-import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
 import { workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { peek } from '../../runtime/peek.ts';
@@ -101,8 +100,6 @@ export async function acceptScenario(
   // Warnings come before validation, because they explain errors such as a fault that begins within the warm-up.
   for (const warning of bareNumberWarnings(exported)) process.stderr.write(`windtunnel: ${origin}: ${warning}\n`);
   const scenario = validateScenario(exported, origin, module, basedOn);
-  const { advice } = modernised(exported);
-  if (advice !== undefined) process.stderr.write(`windtunnel: ${origin}: ${advice}\n`);
   for (const { metric, expression } of scenario.thresholds) {
     const warning = percentileWarning(expression);
     if (warning !== undefined) process.stderr.write(`windtunnel: ${origin}: thresholds['${metric}']: ${warning}\n`);
@@ -127,7 +124,7 @@ export async function checkFiles(scenario: ValidScenario, origin: string): Promi
 
 /** Reads the system from another version of a scenario's module. Throws ScenarioError. */
 export async function systemIn(path: string): Promise<SystemData> {
-  const scenario = modernised((await importInTime(path)).default).scenario as Scenario | undefined;
+  const scenario = (await importInTime(path)).default as Scenario | undefined;
   const parsed = systemSchema.safeParse(scenario?.system ?? reference(), { reportInput: true });
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, `${path}: system`));
   return resolved(parsed.data, path, { folder: dirname(path) });

@@ -29,7 +29,7 @@ async function load(name: string, exports: string, fault: string) {
 }
 
 const descriptor = (kind: string) =>
-  `defineFault({ kind: '${kind}', summary: 'a', provenBy: 'b', befalls: 'members', needs: ['process-control'],
+  `defineFault({ kind: '${kind}', summary: 'a', provenBy: 'b', befalls: 'members', needs: ['processes'],
     options: { rate: positive().default(2) }, begin: async () => ({ proof: () => [] }) })`;
 
 test('a fault that the file exports has its defaults, and may be exported by several files', async () => {
@@ -58,4 +58,11 @@ test.each([
 ])('is refused with %s', async (_what, kind, fault, message) => {
   const name = `refused-${kind.toLowerCase().replaceAll(' ', '-')}`;
   await expect(load(name, `export const own = ${descriptor(kind)};`, fault)).rejects.toThrow(message);
+});
+
+test('a fault that needs an unknown part is refused', async () => {
+  const exported = `export const own = ${descriptor('hail').replace("'processes'", "'process-control'")};`;
+  await expect(load('unknown-part', exported, "kind: 'hail', target: 'n1'")).rejects.toThrow(
+    "the fault 'hail' needs 'process-control', which no system has. The parts are: processes,",
+  );
 });

@@ -8,12 +8,12 @@ import type { Times } from '../faults/fault-kind.ts';
 import type { Fault } from '../faults/kinds/registry.ts';
 import type { Check } from '../workloads/checks.ts';
 import type { ClientsOptions } from '../workloads/clients/inputs.ts';
+import type { BackgroundOptions } from './background-options.ts';
 import type { SetupContext, TeardownContext, VerifyContext } from './hook-inputs.ts';
 import type { Load } from './loads.ts';
 import type { System } from '../systems/registry.ts';
 import type { Nemesis } from './nemesis-options.ts';
 import type { ResilienceOptions } from './resilience-options.ts';
-import type { TargetSpec } from './old-types.ts';
 
 export { defineExecutor, type LoadData } from '../workloads/executors/executor-kind.ts';
 export type { Executor, ExecutorContext, User } from '../workloads/executors/executor.ts';
@@ -33,11 +33,17 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessesSettings } from '../systems/kinds/processes/options.ts';
-export { containers, type Containers, type TestContainer } from '../systems/kinds/containers/options.ts';
+export {
+  processes,
+  type Processes,
+  type ProcessesSettings,
+  type ProcessMember,
+  type Service,
+} from '../systems/kinds/processes/options.ts';
+export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/kinds/containers/options.ts';
 export type { HostApp, HostTests } from '../systems/kinds/compose/app/options.ts';
-export { compose, type ComposeFile, type ComposeFiles } from '../systems/kinds/compose/options.ts';
-export type { ForMember, Readiness } from '../systems/services/options.ts';
+export { compose, type ComposeFiles, type ComposeMember, type ComposeService } from '../systems/kinds/compose/options.ts';
+export type { ForMember, Member, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/kinds/external/options.ts';
 export {
   kubernetes,
@@ -50,22 +56,6 @@ export { procfile } from '../systems/kinds/processes/procfile.ts';
 export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/kinds/reference/reference.ts';
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
-export type * from './old-types.ts';
-// These types are exported by name, so that they override the types of the same names in the `export *` statements below.
-export type {
-  ComposeMember,
-  ComposeService,
-  ContainerService,
-  FunctionContext,
-  FunctionWorkload,
-  GrpcWorkload,
-  HttpWorkload,
-  Member,
-  ProcessMember,
-  RequestContext,
-  Service,
-} from './released-types.ts';
-import type { BackgroundOptions } from './background-options.ts';
 export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
 export type * from './hook-inputs.ts';
@@ -124,10 +114,6 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * @remarks The command line may replace it with --target.
    */
   readonly system?: System;
-  /** @deprecated Use `system`. A run prints what to write instead. */
-  readonly target?: TargetSpec;
-  /** @deprecated Use `system: reference({ nodes, reads, links })`. */
-  readonly cluster?: { readonly nodes: number; readonly reads?: 'leader' | 'any'; readonly links?: boolean };
   /**
    * Number of threads that issue the load, for rates that one thread cannot reach, 1 to 16. Default: 1 with SQL or a
    * checked workload without `client`, otherwise as many as the loads can use: from 1 to 8, on fewer than half of the
@@ -240,9 +226,7 @@ interface FaultLike extends Times {
  * The default export of a module that varies another scenario. Each option replaces that of the base scenario. `faults` and
  * `nemesis` are replaced together, and so are `thresholds` and `saturation`.
  */
-export interface Variant<Kind extends string = never> extends Partial<
-  Omit<Scenario, 'system' | 'target' | 'cluster' | 'loads' | 'faults' | 'nemesis'>
-> {
+export interface Variant<Kind extends string = never> extends Partial<Omit<Scenario, 'system' | 'loads' | 'faults' | 'nemesis'>> {
   /** Path of the base scenario's module, relative to this file's folder. The base scenario's system is used unchanged. */
   readonly basedOn: string;
   /** The loads to keep, with the options that change. Undefined removes an option. Default: all. */

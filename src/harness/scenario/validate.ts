@@ -24,7 +24,6 @@ import { executors } from '../workloads/executors/registry.ts';
 import { fault } from '../faults/fault-options.ts';
 import { type LoadOverrides, resizeLoad, withChosenLoads } from './load-overrides.ts';
 import { nemesis, validNemesis } from './nemesis-options.ts';
-import { modernised } from './old-options.ts';
 import { resilienceOptions } from './resilience-options.ts';
 import { phaseProblems } from './threshold-phases.ts';
 import { loadTags, tagProblems } from './user-tags.ts';
@@ -147,7 +146,7 @@ export const scenario = options(
  * @throws ScenarioError with all problems
  */
 export function validateScenario(value: unknown, origin: string, module?: string, basedOn?: string): ValidScenario {
-  const parsed = scenario.safeParse(modernised(value).scenario, PARSE_ONCE);
+  const parsed = scenario.safeParse(value, PARSE_ONCE);
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, origin));
   const {
     system,

@@ -15,7 +15,7 @@ export interface KeptResponse {
 
 export interface ResponseWatcher {
   /** Returns the path and query to which the request must go, if they are not its own. */
-  divert?(request: WatchedRequest): string | undefined;
+  divert(request: WatchedRequest): string | undefined;
   /** Returns the response of a request that must not be sent. */
   substitute(request: WatchedRequest): KeptResponse | undefined;
   /** Returns a reader for the response to a request that is sent. */

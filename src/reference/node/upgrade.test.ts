@@ -13,7 +13,7 @@ import { StateMachine } from '../store/state-machine.ts';
 import { openStore } from '../store/store.ts';
 import { plain } from '../store/testing/edge-writes.ts';
 import { openDataFolder } from './data-folder.ts';
-import { type LogFolderOptions, openLog } from './log.ts';
+import { openLog } from './log.ts';
 import { CLUSTER_ID, filesOf, unpackFolder } from './testing/stored-folders.ts';
 import { beginUpgrade, upgradeStore } from './upgrade.ts';
 
@@ -26,8 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(base, { recursive: true }));
 
-const openOwnLog = async (options?: Partial<LogFolderOptions>) =>
-  openLog({ folder: join(folder, 'log'), hasFirstRules: await beginUpgrade(folder, store), ...options });
+const openOwnLog = async () => openLog({ folder: join(folder, 'log'), hasFirstRules: await beginUpgrade(folder, store) });
 
 async function readLog() {
   const log = await openOwnLog();

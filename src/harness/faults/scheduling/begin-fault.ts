@@ -1,13 +1,12 @@
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { PARTS } from '../../systems/parts.ts';
+import { type Part, PARTS, type Parts } from '../../systems/parts.ts';
 import { LaunchError, type Member } from '../../systems/running-system.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';
 import type { BegunFault, FaultKind, UntimedFault } from '../fault-kind.ts';
 import type { FaultSurroundings } from '../proofs/surroundings.ts';
 import { givingUp } from './giving-up.ts';
 import { leadersBefore } from '../proofs/leaders.ts';
-import { withOldNames } from '../old-names.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
 import { faultKind, isBuiltIn } from '../kinds/registry.ts';
 import { chooseMembers, findUnknownLeader, leaderMeant, meansLeader, ROLE_ADVICE, serviceMeant } from '../members/selector.ts';
@@ -29,6 +28,12 @@ export interface ActiveFault {
   proof(): Promise<FaultProof>;
 }
 
+/** Returns only the parts of a system. A spread would miss those that a class offers as getters. */
+function copyParts(system: Parts): Parts {
+  const names = Object.keys(PARTS) as Part[];
+  return Object.fromEntries(names.map((name) => [name, system[name]]));
+}
+
 /** Begins a fault of any kind. If the promise rejects, the fault has already been undone. */
 export async function beginFault(fault: UntimedFault, whole: FaultSurroundings): Promise<ActiveFault> {
   const obstacle = obstacleTo(fault, whole);
@@ -43,7 +48,7 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
   const begun = await kind.begin({
     ...surroundings,
     ...victims,
-    system: { ...withOldNames(system), ...(processes && interrupted && { processes: givingUp(processes, interrupted, clock) }) },
+    system: { ...copyParts(system), ...(processes && interrupted && { processes: givingUp(processes, interrupted, clock) }) },
     options: fault,
     leaders: leadersBefore(surroundings),
     address(member, port) {

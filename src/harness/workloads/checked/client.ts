@@ -1,5 +1,5 @@
 import type { Random } from '../../../runtime/random.ts';
-import type { HttpClient } from '../clients/inputs.ts';
+import type { FlowHttp } from '../clients/inputs.ts';
 
 export interface ClientContext {
   /**
@@ -11,7 +11,7 @@ export interface ClientContext {
   /**
    * The same HTTP client as in flows. By default it follows no redirects and keeps no cookies. It measures only named requests.
    */
-  readonly http: HttpClient;
+  readonly http: FlowHttp;
   /** The virtual user of this client, from 0, or -1 for the clients that do the final reads. */
   readonly user: number;
   /**

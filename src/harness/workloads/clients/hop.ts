@@ -83,7 +83,7 @@ export class Hop implements Caller, AnswerReader {
     this.#shown = transcript && new ShownAnswer(transcript, outgoing, clock);
     const context = { clock, check: undefined, maxAnswerBytes: options.maxAnswerBytes, loop: tracer?.loop };
     const survey = options.stream === undefined ? shared.context.surveyResponses?.() : undefined;
-    const sent = outgoing.withPath(survey?.divert?.(outgoing));
+    const sent = outgoing.withPath(survey?.divert(outgoing));
     this.#exchange = new ReadExchange(context, shared.transport.deadlinesFor(options.timeout.ms), connections, sent, this);
     this.#exchange.readers = this.#shown === undefined ? [this] : [this.#shown, this];
     const substitute = survey?.substitute(outgoing);

@@ -1,14 +1,12 @@
 // The clients that flows, `setup`, `teardown` and checked workloads get.
 
 import type { Duration } from '../../../runtime/duration.ts';
-import type { Released } from '../../options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
 import type { GrpcTransportOptions } from '../grpc/transport-options.ts';
 import type { HttpTransportOptions } from '../http/transport-options.ts';
 import type { Tags } from '../tags.ts';
 
 type Status = number | '2xx' | '3xx' | '4xx' | '5xx';
-type Method = 'get' | 'put' | 'post' | 'patch' | 'delete';
 type Field = string | number | boolean;
 
 export interface RequestOptions {
@@ -29,8 +27,7 @@ export interface RequestOptions {
   /** Fields to send as a form. With a File or Blob among them, the form is sent as multipart/form-data. */
   readonly form?: Readonly<Record<string, unknown>>;
   /** Request body: text, bytes, a Blob, a stream, URLSearchParams or FormData. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- doubles of HttpClient read it as text.
-  readonly body?: any;
+  readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   /** Statuses that count as success. Others reject, with codes such as HTTP_503. Default: 200 to 299. */
   readonly expect?: Status | readonly Status[];
@@ -93,14 +90,8 @@ export interface FlowReply {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** The final URL, after all redirects. */
   readonly url: string;
-  /**
-   * How long each part of the request took, in milliseconds: `blocked`, `connecting`, `tls_handshaking`, `sending`,
-   * `waiting` and `receiving`. `duration` is the sum of the last three.
-   * @remarks Always present in a run.
-   * @actualType `Timings`
-   */
-  // oxlint-disable-next-line typescript/no-explicit-any -- values that were written by hand for a release lack it: see `Released`.
-  readonly timings?: any;
+  /** How long each part of the request took. */
+  readonly timings: Timings;
   /** The response body, decompressed if it has a Content-Encoding. */
   readonly body: Uint8Array;
   /** Returns the body as text, in the charset that the response names. */
@@ -210,25 +201,10 @@ export interface FlowHttp {
   readonly cookies: Cookies;
 }
 
-/**
- * The response that `HttpClient` returns.
- * @remarks It has the fields of `FlowReply`, but some are optional, so that you can easily mock a response in a unit
- * test.
- */
-export interface HttpReply extends Released<FlowReply, 'url' | 'body'> {}
-
-/**
- * The HTTP client that Windtunnel passes to the `client` function of a correctness workload, such as `registers`.
- * @remarks In a real run, it has all methods of `FlowHttp`. A mock in your unit tests needs only `get`, `put`, `post`,
- * `patch` and `delete`.
- */
-export interface HttpClient extends Released<Omit<FlowHttp, Method>, 'request' | 'stream' | 'headers' | 'cookies'> {
-  readonly get: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly put: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly post: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly patch: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly delete: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-}
+/** The HTTP client of a checked workload, such as `registers`. It is the same as that of a flow. */
+export type HttpClient = FlowHttp;
+/** The response that `HttpClient` returns. */
+export type HttpReply = FlowReply;
 
 export interface CallOptions {
   /** Name of the call in statistics, thresholds and traces. Default: its method. */

@@ -23,12 +23,10 @@ export interface FlowContext extends IterationContext {
    */
   readonly check: (name: string, holds: unknown, tags?: Tags) => boolean;
   /**
-   * `acknowledge(name, value)` keeps a value that the system has acknowledged, such as the id of an order, for the scenario's
-   * `verify`. The value must be data that JSON can hold. Always present.
-   * @actualType `(name: string, value: unknown) => void`
+   * Keeps a value that the system has acknowledged, such as the id of an order, for the scenario's `verify`. The value must be
+   * data that JSON can hold.
    */
-  // oxlint-disable-next-line typescript/no-explicit-any -- values that were written by hand for a release lack it: see `Released`.
-  readonly acknowledge?: any;
+  readonly acknowledge: (name: string, value: unknown) => void;
   /** Increases a custom counter by a number >= 0. Default 1. */
   readonly count: (name: string, by?: number, tags?: Tags) => void;
   /** Adds a value to a custom rate, which is the share of true values. */

@@ -5,10 +5,6 @@ import type { GrpcTransportOptions } from './transport-options.ts';
 /** A message as protobuf's JSON. */
 export type GrpcMessage = Readonly<Record<string, unknown>>;
 
-// The result of an async `request`. The Record part lets programs use the result without `await`, as in version 0.1.
-// oxlint-disable-next-line typescript/no-explicit-any -- a promise is assignable to no other record.
-type PromisedMessages = Promise<GrpcMessage | readonly GrpcMessage[]> & Readonly<Record<string, any>>;
-
 /**
  * Calls a method of any gRPC service, round-robin across the service's instances. A call is retried only if the server says
  * that it did not process the call.
@@ -38,7 +34,7 @@ export interface GrpcWorkload extends GrpcTransportOptions {
   readonly request?:
     | GrpcMessage
     | readonly GrpcMessage[]
-    | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | PromisedMessages);
+    | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | Promise<GrpcMessage | readonly GrpcMessage[]>);
   /** Metadata of every call. Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
   readonly metadata?: Readonly<Record<string, string>>;
   /**

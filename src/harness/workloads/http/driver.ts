@@ -130,7 +130,7 @@ export class HttpDriver implements Driver<NumberedAction> {
 
   #start(operation: NumberedAction, given: Outgoing, connections: HttpConnections, caller: Caller, timeoutMs: number): void {
     const survey = this.#surveyResponses?.();
-    const outgoing = given.withPath(survey?.divert?.(given));
+    const outgoing = given.withPath(survey?.divert(given));
     if (outgoing.method !== operation.operation) listUnder(outgoing.method, operation);
     if (caller.signal.aborted) {
       answerLater(caller, unanswered(outgoing, CANCELLED, false));

@@ -18,9 +18,6 @@ export interface HttpRequest {
   readonly body?: unknown;
 }
 
-// The result of an async `request`. The HttpRequest part lets programs use it without `await`, as in version 0.1.
-type PromisedRequest = Promise<HttpRequest> & HttpRequest;
-
 /** The HTTP response that an `http` workload passes to your `check` function. */
 export interface HttpAnswer {
   readonly status: number;
@@ -67,7 +64,7 @@ export interface HttpWorkload extends HttpTransportOptions {
    * @remarks Results list a request under its own method. If the function is async, the wait for its result is not
    * timed.
    */
-  readonly request?: (context: IterationContext) => HttpRequest | PromisedRequest;
+  readonly request?: (context: IterationContext) => HttpRequest | Promise<HttpRequest>;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation, which fails if they end at a login page. Default false. */

@@ -1,5 +1,4 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { Released } from '../../options/released.ts';
 import type { RequestOptions } from '../clients/inputs.ts';
 import type { IterationContext, TlsOptions } from '../inputs.ts';
 
@@ -63,7 +62,7 @@ export interface FlowWebSocket {
  * The object that your `opened` callback receives for each new connection.
  * @remarks Use it to exchange messages, such as a login, before the first operation.
  */
-export interface OpenedWebSocket extends Released<IterationContext, Exclude<keyof IterationContext, 'user'>> {
+export interface OpenedWebSocket extends IterationContext {
   readonly send: (data: WebSocketData) => void;
   /** Resolves with the next message that matches, and skips the others. Default: any message. */
   readonly receive: (matches?: (message: WebSocketMessage) => unknown) => Promise<WebSocketMessage>;

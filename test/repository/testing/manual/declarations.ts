@@ -13,10 +13,6 @@ export interface Field {
   readonly types: readonly Type[];
   readonly isOptional: boolean;
   readonly comment: string;
-  /** The text of `@deprecated`. */
-  readonly deprecation: string | undefined;
-  /** The text of `@actualType`, for a field that is always present but declared as an optional `any`: see `Released`. */
-  readonly actualType: string | undefined;
 }
 
 /** TypeFormatFlags.NoTruncation and UseSingleQuotesForStringLiteralType, which the API does not export. */
@@ -69,8 +65,6 @@ export class Declarations {
       types: [...new Set(symbols.flatMap((symbol) => this.alternatives(this.typeOf(symbol))))],
       isOptional: symbols.length < types.length || symbols.some(({ flags }) => flags & SymbolFlags.Optional),
       comment: symbols.map((symbol) => this.commentOf(symbol)).find((comment) => comment !== '') ?? '',
-      deprecation: symbols.flatMap((symbol) => this.tagsOf(symbol, 'deprecated'))[0],
-      actualType: symbols.flatMap((symbol) => this.tagsOf(symbol, 'actualType'))[0],
     }));
   }
 

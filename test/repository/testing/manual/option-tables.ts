@@ -56,8 +56,6 @@ export class OptionTables {
       .toSorted((a, b) => Number(a.isOptional) - Number(b.isOptional) || place(a) - place(b))
       .flatMap((field) => {
         const [path, own] = [prefix + field.name, shape?.[field.name]];
-        if (field.deprecation !== undefined)
-          return [{ path, type: '', byDefault: '', meaning: `Deprecated. ${prose(field.deprecation)}`, uses: [] }];
         if (shape !== undefined && own === undefined) this.problems.add(`${owner}: ${path} is missing from the schema`);
         if (prefix === 'mix.') return [weightRow(field.name, own)];
         const row: Row = {
@@ -118,9 +116,8 @@ export class OptionTables {
     const inherited = new Set(source.fieldsOf(this.#basesOf(type)).map(({ name }) => name));
     const own = source.fieldsOf([type]).filter(({ name }) => !inherited.has(name));
     return own.map((field) => {
-      const { name, types, isOptional, comment, actualType } = field;
+      const { name, types, isOptional, comment } = field;
       const owner = source.interfaceOf(type) ?? '';
-      if (actualType !== undefined) return { ...field, owner, cells: [code(name), actualType, prose(comment)] };
       const links = this.#linksTo(types);
       const isFunction = types.some((each) => source.signatureOf(each));
       const isList = types.every((each) => source.elementOf(each) !== undefined);

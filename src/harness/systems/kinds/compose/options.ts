@@ -16,7 +16,6 @@ import {
   serviceName,
 } from '../../services/options.ts';
 import { nameMetricsPort } from '../../services/metrics-port.ts';
-import type { CallableService } from '../../services/callable-service.ts';
 import { type HostApp, hostAppSchema, type HostTests } from './app/options.ts';
 
 /** The member that the functions of a compose file's service receive. */
@@ -65,7 +64,7 @@ export interface ComposeFiles {
    */
   readonly file?: string | readonly string[];
   /** Options of services, or only the port inside the container. The file's other services run too. */
-  readonly services?: Readonly<Record<string, number | CallableService<ComposeService>>>;
+  readonly services?: Readonly<Record<string, number | ComposeService>>;
   /**
    * The service that gets requests that name only a path. Default: the last service that is given as only a port, or else the
    * service that looks like the system's entry point.
@@ -75,7 +74,7 @@ export interface ComposeFiles {
    * The command that starts an application on this machine, such as 'npm start'. It becomes the service `app`, which gets the
    * requests, and whose calls to the published ports reach the run's own containers.
    */
-  readonly app?: string | HostApp;
+  readonly app?: string | HostApp | HostTests;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Services that are not started. Other services do not wait for them. */
@@ -113,15 +112,7 @@ export interface ComposeFiles {
   readonly metrics?: MetricsPaths;
 }
 
-/** The simple form: one file, and only a port for each service. */
-export interface ComposeFile extends ComposeFiles {
-  readonly file: string;
-  readonly services: Readonly<Record<string, number>>;
-}
-
 type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
-/** Released programs expect a command in `ComposeFiles.app`. Tests may have none, so they get their own form of `compose`. */
-type TestOptions = Omit<ProjectOptions, 'app'> & { readonly app: HostTests };
 
 /**
  * Starts the services of a compose file, and removes them and their volumes when the run ends. You need `docker
@@ -135,18 +126,11 @@ type TestOptions = Omit<ProjectOptions, 'app'> & { readonly app: HostTests };
  * const system = compose('compose.yaml', { api: { metrics: '/metrics' } }, { profiles: ['cache'] });
  * ```
  */
-export function compose(file: string, services: ComposeFile['services'], more?: ProjectOptions): ComposeFile;
-export function compose(
-  file: ComposeFiles['file'],
-  services: ComposeFiles['services'],
-  more: TestOptions,
-): Omit<ComposeFiles, 'app'>;
-export function compose(file?: ComposeFiles['file'], services?: ComposeFiles['services'], more?: ProjectOptions): ComposeFiles;
 export function compose(
   file: ComposeFiles['file'] = '.',
   services: ComposeFiles['services'] = {},
-  more: ProjectOptions | TestOptions = {},
-): Omit<ComposeFiles, 'app'> {
+  more: ProjectOptions = {},
+): ComposeFiles {
   return { ...more, kind: 'compose-file', file, services };
 }
 

@@ -18,7 +18,6 @@ import {
   type ValidService,
 } from '../../services/options.ts';
 import { nameMetricsPort } from '../../services/metrics-port.ts';
-import type { CallableService } from '../../services/callable-service.ts';
 
 /**
  * The methods that Windtunnel calls on a Testcontainers container.
@@ -56,7 +55,7 @@ export interface ContainerSettings {
 export interface Containers extends ContainerSettings {
   readonly kind: 'containers';
   /** The containers, by the names of their services. */
-  readonly services: Readonly<Record<string, CallableService<ContainerService>>>;
+  readonly services: Readonly<Record<string, ContainerService>>;
 }
 
 /**

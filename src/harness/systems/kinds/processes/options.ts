@@ -19,7 +19,6 @@ import {
   type ValidService,
 } from '../../services/options.ts';
 import { nameMetricsPort } from '../../services/metrics-port.ts';
-import type { CallableService } from '../../services/callable-service.ts';
 import { MAX_MEMBERS } from '../../network/addresses.ts';
 
 /** One instance of a service that runs as a local process. The environment variable PORT tells the process where to listen. */
@@ -86,7 +85,7 @@ export interface ProcessesSettings {
 export interface Processes extends ProcessesSettings {
   readonly kind: 'processes';
   /** The programs, by the names of their services. */
-  readonly services: Readonly<Record<string, CallableService<Service>>>;
+  readonly services: Readonly<Record<string, Service>>;
 }
 
 /**
