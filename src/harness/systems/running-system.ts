@@ -16,8 +16,6 @@ export interface Member {
   readonly id: string;
   readonly service: string;
   readonly hasRoles: boolean;
-  /** Set if a fault can target the member only by its own name or its service's name. Selectors such as 'all' skip it. */
-  readonly isBystander?: true;
 }
 
 export interface RunningMember {

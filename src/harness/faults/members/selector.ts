@@ -34,8 +34,7 @@ function parse(selector: string, everybody: readonly Member[]): Parsed | undefin
 
 /** Returns the candidate members for a selector that names a role but no service, such as 'leader'. */
 function poolOf(role: Role, everybody: readonly Member[]): readonly Member[] | undefined {
-  const meant = everybody.filter(({ isBystander }) => isBystander === undefined);
-  return role === 'all' || role === 'random' ? meant : onlyService(meant);
+  return role === 'all' || role === 'random' ? everybody : onlyService(everybody);
 }
 
 /** Returns the members of the only service, or of the only service that has a leader role. Otherwise returns undefined. */

@@ -29,9 +29,7 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
  * means the leader and all other members.
  */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  // In the option `between`, 'all' means every member. In other options, 'all' leaves out members marked `isBystander`.
-  const everybody = surroundings.everybody.map(({ id }) => id);
-  const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
+  const membersOf = (side: string) => (side === LOAD ? [CLIENT] : chooseMembers(side, surroundings));
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));
   assert(second.length > 0, `'${other}' has no member that is not also in '${one}'`);

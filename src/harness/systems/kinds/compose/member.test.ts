@@ -10,13 +10,7 @@ import type { ProcessEnd } from '../../members/process-handle.ts';
 import type { SystemEvent } from '../../running-system.ts';
 import { type ComposeMemberOptions, ComposeServiceMember } from './member.ts';
 
-function fakeMember({
-  isReady = true,
-  isBystander = false,
-  restart = 'no',
-  readyWithin = 60_000,
-  portsFrom = isReady ? undefined : 'ports',
-}) {
+function fakeMember({ isReady = true, restart = 'no', readyWithin = 60_000, portsFrom = isReady ? undefined : 'ports' }) {
   const folder = makeTemporaryFolder('test');
   const [events, notes]: [SystemEvent[], string[]] = [[], []];
   let exit = (_end: ProcessEnd): void => {};
@@ -38,7 +32,7 @@ function fakeMember({
   const member = new ComposeServiceMember({
     member: { name: 'db', endpoint: '' },
     service: { readyWithin, stop: { signal: 'SIGTERM', grace: 1_000 } },
-    outline: { isBystander, ports: [], portsFrom, settings: { ready: () => isReady } },
+    outline: { ports: [], portsFrom, settings: { ready: () => isReady } },
     isFront: false,
     container: {
       created: { Config: {}, HostConfig: { RestartPolicy: { Name: restart } } },
@@ -91,8 +85,8 @@ test('a service that fails before it is ready fails the start', async () => {
   await expect(started).rejects.toThrow('db ended before it was ready (exit code 1)');
 });
 
-test('a service that the scenario does not list fails the start if it is not ready', async () => {
-  const { member } = fakeMember({ isReady: false, isBystander: true, readyWithin: 1 });
+test('a service fails the start if it is not ready', async () => {
+  const { member } = fakeMember({ isReady: false, readyWithin: 1 });
   await expect(member.start()).rejects.toThrow('db was not ready');
 });
 
@@ -106,8 +100,8 @@ test('a member that a fault has killed stays down in spite of its restart policy
   expect(events.map(({ type }) => type)).toEqual(['started', 'exited', 'started']);
 });
 
-test.for([true, false])('each exit of a service is unexpected, whether it is listed or not (%s)', async (isBystander) => {
-  const { member, events, notes, exit } = fakeMember({ isBystander, restart: 'always' });
+test('each exit of a service is unexpected', async () => {
+  const { member, events, notes, exit } = fakeMember({ restart: 'always' });
   await member.start();
   for (const length of [3, 5]) {
     exit(1);

@@ -20,17 +20,15 @@ function outlined(services: string, written: ComposeFiles = compose()) {
   };
 }
 
-test.each([
-  [{ api: 8080 }, ['api'], ['db', 'seed']],
-  [{ db: 5432, api: 8080 }, ['api', 'db'], ['db', 'seed']],
-  [{ api: { port: 8080, count: 1 } }, ['api', 'db', 'seed'], ['db', 'seed']],
-  [{}, ['api', 'db', 'seed'], ['db', 'seed']],
-])("with %j, the target 'all' means %j, and the side 'all' everybody else", (services, targets, others) => {
-  const { members: everybody } = outlined('api: {}, db: {}, seed: {}', compose('.', services));
-  const choice = { system: {}, everybody, random: new Random(1) };
-  expect([chooseMembers('all', choice), chooseMembers('db', choice)]).toEqual([targets, ['db']]);
-  expect(trafficBetween(['api', 'all'], choice).sides).toEqual(['api', others.join(', ')]);
-});
+test.each([{ api: 8080 }, { db: 5432, api: 8080 }, { api: { port: 8080, count: 1 } }, {}])(
+  "with %j, the target 'all' means every service, and the side 'all' everybody else",
+  (services) => {
+    const { members: everybody } = outlined('api: {}, db: {}, seed: {}', compose('.', services));
+    const choice = { system: {}, everybody, random: new Random(1) };
+    expect([chooseMembers('all', choice), chooseMembers('db', choice)]).toEqual([['api', 'db', 'seed'], ['db']]);
+    expect(trafficBetween(['api', 'all'], choice).sides).toEqual(['api', 'db, seed']);
+  },
+);
 
 test('replicas are members, jobs are none, and no name hides a word of faults', () => {
   const { members } = outlined(

@@ -16,11 +16,6 @@ export interface ServiceOutline {
   readonly members: readonly string[];
   /** Whether the service runs once and exits. Faults cannot target a job. */
   readonly isJob: boolean;
-  /**
-   * Whether a fault acts on this service only if it names it. That is so if the scenario lists services only by port, and leaves
-   * this service out.
-   */
-  readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
   readonly ports: readonly number[];
   /**
@@ -45,17 +40,12 @@ export function outlineOf(
   const awaited = Object.values(services).flatMap(({ depends_on: needs = {} }) =>
     Object.keys(needs).filter((name) => needs[name]?.condition === 'service_completed_successfully'),
   );
-  const given = Object.values(settings)
-    .map((own) => Object.keys(own).join())
-    .filter((options) => options !== '');
-  const isList = given.length > 0 && given.every((options) => options === 'port');
   return Object.entries(services).map(([name, service]) => {
     const own = (Object.hasOwn(settings, name) ? settings[name] : undefined) ?? {};
     return {
       name,
       members: memberNames(name, own.count ?? service.scale ?? service.deploy?.replicas ?? 1),
       isJob: own.job ?? awaited.includes(name),
-      isBystander: isList && own.port === undefined,
       ...portsOf(service, own),
       published: Object.fromEntries(
         publishedTcp(service)
@@ -96,9 +86,9 @@ export function servicesByPublishedPort(outline: readonly ServiceOutline[]): Rec
  * Returns the members that faults can target. A service with a reserved name such as 'all' or 'leader' gets '-service' appended.
  */
 export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
-  return longRunning(outline).flatMap(({ name, members, settings, isBystander }) => {
+  return longRunning(outline).flatMap(({ name, members, settings }) => {
     const service = RESERVED.includes(name) && name !== 'client' && name !== 'links' ? `${name}-service` : name;
-    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined, ...(isBystander && { isBystander }) }));
+    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined }));
   });
 }
 
