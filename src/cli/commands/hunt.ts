@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
-import { MIN_HUNT_SEED } from '../../harness/faults/fault-kind.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import {
   type CommandDefinition,
@@ -117,7 +116,7 @@ Examples:
         .map((kind) => kind.trim()),
       majorities: flag(invocation, 'majorities'),
       repeats: wholeNumber(invocation, 'repeats', 0, MAX_REPEATS) ?? DEFAULT_REPEATS,
-      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? MIN_HUNT_SEED + freshSeed(),
+      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       save: newFileOf(invocation),
       results: resolve(text(invocation, 'results') ?? resultsFolder()),
     };

@@ -61,9 +61,6 @@ export interface BegunFault {
   readonly members?: readonly string[];
 }
 
-/** A hunt chooses its seed from this number up. The seeds that earlier releases chose are all smaller. */
-export const MIN_HUNT_SEED = 2 ** 48;
-
 export interface Hunted {
   /**
    * Returns the sets of fault options that `windtunnel hunt` chooses from, written as in a scenario. The hunt adds `target` if
@@ -77,11 +74,6 @@ export interface Hunted {
    * false.
    */
   readonly isHarsh?: boolean;
-  /**
-   * A hunt with a smaller seed uses the fault only when --faults names it. So a seed from before the kind existed repeats the same
-   * tries. Default 0.
-   */
-  readonly minSeed?: number;
 }
 
 export interface FaultDefinition<

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { choicesFor, harshKinds, kindsOfLargerSeeds, type HuntTarget, USUAL, type Wishes } from './choices.ts';
+import { choicesFor, harshKinds, type HuntTarget, USUAL, type Wishes } from './choices.ts';
 import { createSearchSpace } from './search-space.ts';
 import { hunt, type Hunted } from './hunt.ts';
 import { onThisMachine } from './machine.ts';
@@ -140,13 +140,11 @@ async function survey(
   const isUsual = order.kinds?.includes(USUAL) ?? valid.nemesis === undefined;
   const harsh = isUsual ? harshKinds(valid, wanted) : [];
   const reason = `a correct system may break under them; add them with --faults ${USUAL},${harsh[0]}`;
-  const newer = kindsOfLargerSeeds(target, order, wanted);
-  const seedReason = `a seed this small repeats the hunts of earlier releases; leave out --seed, or add them with --faults ${USUAL},${newer[0]}`;
   // With --faults the user wants no other kinds of faults, so the scenario's own fault schedule is not run.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {
     space: createSearchSpace(target, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
-    notDrawn: [...notDrawn, ...harsh.map((kind) => ({ kind, reason })), ...newer.map((kind) => ({ kind, reason: seedReason }))],
+    notDrawn: [...notDrawn, ...harsh.map((kind) => ({ kind, reason }))],
   };
 }
 

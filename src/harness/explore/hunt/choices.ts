@@ -30,8 +30,6 @@ export interface Wishes {
   readonly kinds?: readonly string[] | undefined;
   /** Whether a majority of a service, or all members, may be killed at once. */
   readonly majorities: boolean;
-  /** The hunt's seed, for the `minSeed` of each kind. Default 0. */
-  readonly seed?: number;
 }
 
 /**
@@ -44,7 +42,7 @@ export const USUAL = 'usual';
  * Returns the faults that the hunt may draw.
  * @throws ExpectedError if a requested kind cannot be drawn
  */
-export function choicesFor(target: HuntTarget, { kinds, majorities, seed = 0 }: Wishes): Choice[] {
+export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
   const { system, nemesis, faults } = target.valid;
   const { members } = factsOf(system);
   const possible = ({ kind }: { readonly kind: string }): boolean => impossibleOn(system, kind) === undefined;
@@ -55,9 +53,7 @@ export function choicesFor(target: HuntTarget, { kinds, majorities, seed = 0 }: 
   }));
   if (nemesis !== undefined && kinds === undefined) return ofNemesis.filter(possible);
 
-  const usual = faultKinds
-    .all()
-    .filter(({ hunted }) => hunted !== undefined && hunted.isHarsh !== true && seed >= (hunted.minSeed ?? 0));
+  const usual = faultKinds.all().filter(({ hunted }) => hunted !== undefined && hunted.isHarsh !== true);
   const named = (kinds ?? []).filter((kind) => kind !== USUAL).map(kindNamed);
   const wanted = new Set([...(kinds === undefined || kinds.includes(USUAL) ? usual.filter(possible) : []), ...named]);
   return [...wanted].flatMap((descriptor) => {
@@ -81,12 +77,6 @@ export function harshKinds({ system }: ValidScenario, choices: readonly Choice[]
     .all()
     .filter(({ kind, hunted }) => hunted?.isHarsh === true && impossibleOn(system, kind) === undefined)
     .flatMap(({ kind }) => (choices.some((choice) => choice.kind === kind) ? [] : [kind]));
-}
-
-/** Returns the kinds that `choices` lacks only because of the seed. */
-export function kindsOfLargerSeeds(target: HuntTarget, wishes: Wishes, choices: readonly Choice[]): string[] {
-  const all = choicesFor(target, { ...wishes, seed: Infinity });
-  return all.flatMap(({ kind }) => (choices.some((choice) => choice.kind === kind) ? [] : [kind]));
 }
 
 function kindNamed(kind: string): FaultKind {

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import { MIN_HUNT_SEED } from '../../faults/fault-kind.ts';
 import { aimsAtLeader } from '../../faults/scheduling/begin-fault.ts';
 import { etcd, external, processes, reference } from '../../scenario/scenario.ts';
-import { choicesFor, kindsOfLargerSeeds, type Wishes } from './choices.ts';
+import { choicesFor } from './choices.ts';
 import { drawPlan } from './draw.ts';
 import { variantOf } from './search-space.ts';
 import { endOf, type SearchSpace, type Plan } from './plan.ts';
@@ -145,13 +144,9 @@ test("a try does not allow the wrong responses that a request's check finds", ()
   });
 });
 
-test('faults on requests are drawn for new seeds and on request, so that an old seed repeats its tries', () => {
+test('faults on requests are drawn by default', () => {
   const target = createHuntTarget({ system: processes({ pay: { command: ['pay'] }, api: { command: ['api'] } }) });
-  const choose = (wishes: Partial<Wishes>) => choicesFor(target, { majorities: false, ...wishes });
-  const old = { majorities: false, seed: MIN_HUNT_SEED - 1 };
-  expect(kindsOfLargerSeeds(target, old, choose(old))).toEqual(['dead-connections', 'error-status', 'lost-response']);
-  expect(choose({ ...old, kinds: ['usual', 'lost-response'] }).map(({ kind }) => kind)).toContain('lost-response');
-  const space = { ...searchSpaceFor(target), choices: choose({ seed: MIN_HUNT_SEED }) };
+  const space = { ...searchSpaceFor(target), choices: choicesFor(target, { majorities: false }) };
   const plans = plansOf(space);
   expect(kindsOf(plans)).toEqual(expect.arrayContaining(['dead-connections', 'error-status', 'lost-response']));
   expect(plans.slice(0, 30).flatMap((plan) => space.problem(plan) ?? [])).toEqual([]);

@@ -1,7 +1,7 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { DeadConnectionCounters } from '../../links/rule.ts';
-import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
+import { defineFault } from '../fault-kind.ts';
 import { disturb, rise, withRule } from '../network/disturbance.ts';
 import { evidence, remark } from '../proofs/evidence.ts';
 
@@ -13,7 +13,7 @@ export const deadConnections = defineFault({
   provenBy: 'how many connections went silent, and how many of those the client wrote to and closed',
   befalls: 'links',
   needs: ['network', 'proxies'],
-  hunted: { weight: 0.5, minSeed: MIN_HUNT_SEED },
+  hunted: { weight: 0.5 },
   async begin({ system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { killsOpenConnections: true }));
     return {

@@ -1,7 +1,7 @@
 import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer, oneOf } from '../../options/options.ts';
 import { GRPC_STATUSES } from '../../workloads/grpc/status-names.ts';
-import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
+import { defineFault } from '../fault-kind.ts';
 import { beginRequestFault, oneOrList, REQUEST_OPTIONS } from '../network/request-fault.ts';
 
 /** The gRPC status for each HTTP status, as google/rpc/code.proto pairs them. */
@@ -47,7 +47,6 @@ export const errorStatus = defineFault({
   })),
   hunted: {
     weight: 0.5,
-    minSeed: MIN_HUNT_SEED,
     options: () => [503, 500, 429].map((status) => ({ links: 'peers', status, share: 0.5 })),
   },
   begin(context) {

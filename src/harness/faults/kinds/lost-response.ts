@@ -1,6 +1,6 @@
 import { deferred } from '../../../runtime/deferred.ts';
 import { oneOf } from '../../options/options.ts';
-import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
+import { defineFault } from '../fault-kind.ts';
 import { beginRequestFault, oneOrList, REQUEST_OPTIONS } from '../network/request-fault.ts';
 
 export const lostResponse = defineFault({
@@ -21,7 +21,6 @@ export const lostResponse = defineFault({
   })),
   hunted: {
     weight: 0.5,
-    minSeed: MIN_HUNT_SEED,
     options: () => ['reset', 'timeout'].map((mode) => ({ links: 'peers', mode, share: 0.3 })),
   },
   begin(context) {
