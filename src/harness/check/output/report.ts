@@ -1,16 +1,10 @@
 // Converts the verdict on a recorded history into data for other programs.
 
-import type {
-  CheckedHistory,
-  CheckedResult,
-  InvolvedOperation,
-  ViolationPicture,
-} from '../../result/documents/checked-history.ts';
+import type { CheckedHistory, InvolvedOperation, ViolationPicture } from '../../result/documents/checked-history.ts';
 import { CHECKED_HISTORY_VERSION } from '../../result/documents/checked-history.ts';
 import type { CheckedFile } from '../check-file.ts';
 import { countsOf, summaryOf } from '../check-file.ts';
 import type { CheckerResult } from '../checkers/checker.ts';
-import type { ExplainedOperation } from '../linearizability/explanation.ts';
 import type { Operation } from '../operation.ts';
 import { around } from './render.ts';
 
@@ -26,7 +20,6 @@ export function reportOf(checked: CheckedFile, durationMs: number): CheckedHisto
     model,
     consistency,
     evidence: { ...evidence },
-    operations: evidence.operations,
     durationMs,
     results: results.map((result) => ({
       checker: result.checker,
@@ -36,41 +29,8 @@ export function reportOf(checked: CheckedFile, durationMs: number): CheckedHisto
       ...('satisfies' in result && result.satisfies !== undefined && { satisfies: [...result.satisfies] }),
       ...(result.verdict === 'violated' && { explanation: summaryOf(result) }),
       violations: picturesOf(result),
-      ...earlierFieldsOf(result),
     })),
   };
-}
-
-/** Returns the deprecated fields that programs written for version 0.1.0 still read. */
-function earlierFieldsOf(result: CheckerResult): Partial<CheckedResult> {
-  if (!('steps' in result)) {
-    return {
-      ...('samples' in result && { samples: { ...result.samples } }),
-      ...(result.verdict === 'violated' && { explanationParts: [...result.explanation] }),
-    };
-  }
-  const { model, partitions, operations, steps } = result;
-  const lost = result.missing?.lost;
-  const counts = { model, partitions, operations, steps, ...(lost !== undefined && { lost }) };
-  if (result.verdict !== 'violated') return counts;
-  const { key, stuck, prefix, witness } = result.explanation;
-  const explanationParts = {
-    ...result.explanation,
-    key: plainKey(key),
-    stuck: withPlainKey(stuck),
-    prefix: prefix && { ...prefix, tail: prefix.tail.map(withPlainKey) },
-    witness: witness.map(withPlainKey),
-  };
-  return { ...counts, explanationParts };
-}
-
-function withPlainKey(explained: ExplainedOperation): ExplainedOperation {
-  return { ...explained, operation: { ...explained.operation, key: plainKey(explained.operation.key) } };
-}
-
-/** Removes the quotation marks that tell the key "1" from the key 1. */
-function plainKey(key: string | undefined): string | undefined {
-  return key?.startsWith('"') === true ? (JSON.parse(key) as string) : key;
 }
 
 export function refusalOf(path: string, error: string): CheckedHistory {
