@@ -49,7 +49,7 @@ firstGiven(paint, ['wall', 'color']);
 firstGiven(paint, [anyName]);
 // @ts-expect-error One of the names is misspelled.
 findUses(paint, ['wall', 'color']);
-// @ts-expect-error A command sees only the current name, and no alias.
+// @ts-expect-error A command sees only the main name, and no alias.
 flag(paint, 'shiny');
 // @ts-expect-error An untyped string names no option.
 text(paint, anyName);

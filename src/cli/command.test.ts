@@ -44,16 +44,10 @@ describe('an alias', () => {
 
 const commands = await allCommands();
 
-test.each([
-  ['run', ['--profile'], { 'cpu-profile': true }],
-  ['http', ['--profile'], { 'cpu-profile': true }],
-  ['grpc', ['--profile'], { 'cpu-profile': true }],
-  ['gate', ['--profile'], { 'cpu-profile': true }],
-  ['bench', ['--profile', 'full'], { preset: 'full' }],
-  ['init', ['--profile', 'mail', '--profile', 'debug'], { 'compose-profile': ['mail', 'debug'] }],
-])('%s still takes --profile', (name, args, options) => {
+test.each(['run', 'gate', 'hunt', 'resilience', 'init'])("%s takes Compose's --profile", (name) => {
   const command = commands.find((each) => each.name === name);
-  expect(parseInvocation(known(command, name), args).options).toEqual(options);
+  const { options } = parseInvocation(known(command, name), ['--profile', 'mail', '--profile=debug']);
+  expect(options).toEqual({ 'compose-profile': ['mail', 'debug'] });
 });
 
 test.each(commands)('$name has no alias that is taken, and repeats only options with values', ({ options }) => {

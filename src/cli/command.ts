@@ -10,8 +10,8 @@ import { readSavedText, withLineFeeds } from '../runtime/saved-text.ts';
 export interface OptionSpec {
   readonly short?: string;
   /**
-   * Former names of the option. They still work, but the help text and the reference do not show them. The command sees only the
-   * current name. Giving both names is like giving the option twice.
+   * Other names of the option, such as the one that Compose or k6 has for it. The help text and the reference do not list them.
+   * The command sees only the main name. Giving both names is like giving the option twice.
    */
   readonly aliases?: readonly string[];
   readonly multiple?: boolean;
@@ -125,8 +125,6 @@ export interface CommandDefinition<Specs extends OptionSpecs> {
   readonly notes?: string;
   /** Text that only `--help all` and the reference show, below `notes`. */
   readonly moreNotes?: string;
-  /** Rewrites the arguments before they are parsed, for a flag whose meaning depends on the others. */
-  readonly rewriteArgs?: (args: readonly string[]) => readonly string[];
   run(invocation: Invocation<Specs>): Promise<number>;
 }
 
@@ -137,7 +135,7 @@ export type Command = Synopsis & CommandDefinition<OptionSpecs>;
  * @throws UsageError that names the wrong flag and, if possible, suggests the right flag
  */
 export function parseInvocation<Specs extends OptionSpecs>(
-  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere' | 'everyday' | 'rewriteArgs'> & Partial<Synopsis>,
+  command: Pick<CommandDefinition<Specs>, 'options' | 'elsewhere' | 'everyday'> & Partial<Synopsis>,
   argv: readonly string[],
 ): Invocation<Specs> {
   const accepted = withAliases(command.options);
@@ -150,11 +148,11 @@ export function parseInvocation<Specs extends OptionSpecs>(
   const single = beforeDashes(argv).find((arg) => accepted[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
-    const args = withValues(accepted, command.rewriteArgs?.(argv) ?? argv);
+    const args = withValues(accepted, argv);
     const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
     const typed = parsed.tokens
       .filter((token) => token.kind === 'option')
-      .map((token) => ({ ...token, name: currentName(command.options, token.name) }));
+      .map((token) => ({ ...token, name: mainName(command.options, token.name) }));
     const values = [
       ...parsed.tokens.flatMap((token) => (token.kind === 'positional' ? { at: token.index, value: token.value } : [])),
       ...typed.flatMap(({ name, index, value, inlineValue }) => {
@@ -179,7 +177,7 @@ export function parseInvocation<Specs extends OptionSpecs>(
 }
 
 /** Returns all names that the parser accepts: the options, and each alias as an option without a short form. */
-export function withAliases(options: OptionSpecs): OptionSpecs {
+function withAliases(options: OptionSpecs): OptionSpecs {
   const aliases = Object.values(options).flatMap((option) => {
     const { aliases: names = [], short: _, ...spec } = option;
     return names.map((name) => [name, spec] as const);
@@ -187,7 +185,7 @@ export function withAliases(options: OptionSpecs): OptionSpecs {
   return { ...options, ...Object.fromEntries(aliases) };
 }
 
-function currentName(options: OptionSpecs, nameOrAlias: string): string {
+function mainName(options: OptionSpecs, nameOrAlias: string): string {
   return Object.keys(options).find((name) => options[name]?.aliases?.includes(nameOrAlias)) ?? nameOrAlias;
 }
 

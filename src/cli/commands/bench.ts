@@ -43,7 +43,6 @@ const OBSERVER_ROUNDS = 6;
 
 const OPTIONS = {
   preset: {
-    aliases: ['profile'],
     placeholder: 'NAME',
     description: 'quick (two to three minutes) or full (several minutes)',
     defaultText: 'quick',

@@ -22,7 +22,7 @@ import { resultsFolder } from '../../runtime/folders.ts';
 import { createCleanupProgress } from '../gate/cleanup-progress.ts';
 import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, type Inputs } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
@@ -41,7 +41,6 @@ const TICK_MS = 1_000;
 
 export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   options: GATE_OPTIONS,
-  rewriteArgs: resolveProfileFlag,
   everyday: [
     ...EVERYDAY_INPUTS,
     'tests',

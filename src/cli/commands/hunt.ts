@@ -18,7 +18,7 @@ import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../../harness/inputs/source/scenario-file.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 import { refuseTests } from '../inputs/read-tests.ts';
@@ -72,7 +72,6 @@ const OPTIONS = {
   ...INPUT_OPTIONS,
   ...SIZE_OPTIONS,
   duration: HUNT_OPTIONS.duration,
-  'compose-profile': PROFILE_OPTION,
 };
 
 type HuntInvocation = Invocation<typeof OPTIONS>;

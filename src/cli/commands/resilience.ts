@@ -15,7 +15,7 @@ import {
 } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 import { CURL_OPTIONS } from '../options/curl-options.ts';
-import { INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION } from '../inputs/input-options.ts';
+import { INPUT_NOTE, INPUT_OPTIONS } from '../inputs/input-options.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 import { FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
@@ -30,7 +30,6 @@ const LONGEST_MS = 5 * 60_000;
 
 const OPTIONS = {
   ...INPUT_OPTIONS,
-  'compose-profile': PROFILE_OPTION,
   // These keep the short names of curl, which are free in this command.
   data: CURL_OPTIONS.data,
   cookie: CURL_OPTIONS.cookie,

@@ -21,7 +21,7 @@ import {
   text,
   wholeNumber,
 } from '../command.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage, refuseTestScenario } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
@@ -124,7 +124,6 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     '--threshold': '`thresholds` in a scenario, which windtunnel init writes from the same arguments',
     '--password': 'the variables API_USER and API_PASSWORD',
   },
-  rewriteArgs: resolveProfileFlag,
   everyday: [
     ...EVERYDAY_INPUTS,
     'tests',

@@ -47,7 +47,6 @@ export const GATE_OPTIONS = {
     defaultText: 'own',
   },
   'cpu-profile': {
-    aliases: ['profile'],
     description:
       'profile all benchmarks and services that got slower, and save the profiles; without it, only three benchmarks are profiled',
   },

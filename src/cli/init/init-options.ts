@@ -2,7 +2,7 @@
 
 import { firstGiven, type Invocation, optionNames, type OptionSpecs } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
-import { INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 
 /** The flags that only `init` has. */
 const OWN_OPTIONS = {
@@ -25,7 +25,7 @@ const OWN_OPTIONS = {
   },
 } satisfies OptionSpecs;
 
-export const INIT_OPTIONS = { ...OWN_OPTIONS, ...INPUT_OPTIONS, ...SIZE_OPTIONS, 'compose-profile': PROFILE_OPTION };
+export const INIT_OPTIONS = { ...OWN_OPTIONS, ...INPUT_OPTIONS, ...SIZE_OPTIONS };
 
 export type InitInvocation = Invocation<typeof INIT_OPTIONS>;
 

@@ -61,6 +61,7 @@ export const COMPOSE_OPTIONS = grouped('Compose', {
     description: "run this in a service before the load: 'api: npm run migrate'; may be repeated",
   },
   'compose-profile': {
+    aliases: ['profile'],
     multiple: true,
     placeholder: 'NAME',
     description: 'also start the services of this profile; --profile works too; may be repeated',
@@ -128,23 +129,6 @@ export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTION
 
 export const INPUT_NOTE =
   'SYSTEM is compose files or their folder. For run and init, it may be a URL. With --app, it is optional. Give the load with --url, --script, --openapi or --har. SYSTEM may also be a scenario file, which describes both the system and the load. --openapi logs in with API_USER and API_PASSWORD.';
-
-/** For commands in which --profile has no other meaning. */
-export const PROFILE_OPTION = { ...COMPOSE_OPTIONS['compose-profile'], aliases: ['profile'] };
-
-/** In `run` and `gate`, --profile is also the former name of --cpu-profile. Beside a load flag or a YAML file, it is Compose's. */
-export function resolveProfileFlag(args: readonly string[]): readonly string[] {
-  const isYaml = (arg: string): boolean => /\.ya?ml$/i.test(arg);
-  const hasProject = args.some((arg, at) => {
-    const isValue = args[at - 1]?.startsWith('-') === true;
-    return /^--(url|script|openapi|har|tests)(=|$)/.test(arg) || (!isValue && (arg === '.' || isYaml(arg)));
-  });
-  return args.map((arg, at) => {
-    const next = args[at + 1] ?? '-';
-    const hasName = arg === '--profile' && hasProject && /^\w[\w.-]*$|^\*$/.test(next) && !isYaml(next);
-    return hasName || arg.startsWith('--profile=') ? arg.replace('--', '--compose-') : arg;
-  });
-}
 
 /** The short names -b, -d and -u of curl mean other things in `run` and `hunt`. */
 function withoutShortName<Spec extends OptionSpec>(option: Spec): Omit<Spec, 'short'> {

@@ -194,13 +194,6 @@ test.for([
   }
 });
 
-test.for(['--profile steady', 'shop --url /a --profile', '--profile compose.yaml --url /a'])(
-  'run %s takes a CPU profile',
-  (line) => {
-    expect(parseInvocation(commandOf('run'), split(line)).options).toMatchObject({ 'cpu-profile': true });
-  },
-);
-
 test.for([
   ['{item:1}', true],
   ['{"item":1}', false],

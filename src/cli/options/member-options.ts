@@ -6,7 +6,6 @@ import { type Invocation, list, type OptionSpec } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 
 export const CPU_PROFILE_OPTION = {
-  aliases: ['profile'],
   group: 'Metrics and profiles',
   description: 'profile the load too: Node, Python and JVM services that the run starts, and Go services that serve pprof',
 } satisfies OptionSpec;

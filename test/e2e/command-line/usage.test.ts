@@ -94,7 +94,7 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['benhc'], /unknown command 'benhc'; did you mean 'bench'\?/],
     [['bench', '--prest', 'quick'], /unknown option '--prest'; did you mean '--preset'\?/],
     [['bench', '--preset', 'slow'], /--preset takes one of quick, full, not 'slow'/],
-    [['bench', '--profile', 'slow'], /--preset takes one of quick, full, not 'slow'/],
+    [['bench', '--preset', 'slow'], /--preset takes one of quick, full, not 'slow'/],
     [['bench', 'steady'], /bench takes no arguments, not 'steady'/],
     [['bench', '--seed', '-1'], /--seed needs a value; if the value begins with '-', write --seed=-/],
     [['bench', '--seed=-1'], /--seed takes a whole number from 0 to \d+, not '-1'/],
