@@ -42,7 +42,7 @@ test.for([
 test('unasked, no data is destroyed, and no two members are dead at once', () => {
   const plans = plansOf(searchSpaceFor(createHuntTarget()));
   expect(kindsOf(plans).join(' ')).toBe(
-    'bandwidth crash hold latency loss partition pause power-failure reset restart slow-close slow-disk stutter',
+    'bandwidth crash dead-connections error-status hold latency loss lost-response partition pause power-failure reset restart slow-close slow-disk stutter',
   );
   expect(faultsOf(plans).filter(({ target }) => target === 'all' || target === 'majority')).toEqual([]);
   const kills = ({ fault }: Plan['faults'][number]) => ['crash', 'restart', 'power-failure'].includes(fault.kind);
