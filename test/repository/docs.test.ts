@@ -8,27 +8,37 @@
 //
 // All other commands are only parsed. docs.long.test.ts runs the blocks and the tutorial.
 
-import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { API, type Project, SymbolFlags } from 'typescript/sync';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseInvocation } from '../../src/cli/command.ts';
 import { publicCommands } from '../../src/cli/main.ts';
-import { BLOCKS, printsOf, SOURCES } from './testing/examples.ts';
-import { anchorsOf, type Block, commandsIn, linksOf, PAGES, ROOT, readRepositoryFile } from './testing/pages.ts';
+import { blockPath, findCompileErrors, inFolder, writeBlocks } from './testing/block-project.ts';
+import { BLOCKS, SOURCES } from './testing/examples.ts';
+import {
+  anchorsOf,
+  commandsIn,
+  isModule,
+  isScenario,
+  linksOf,
+  PAGES,
+  printsOf,
+  ROOT,
+  readRepositoryFile,
+} from './testing/pages.ts';
 import { listScenarios, loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { SPANS } from '../../src/telemetry/catalogue.ts';
 
 const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
-const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
+const MODULES = BLOCKS.filter(isModule);
 const { exports } = JSON.parse(readRepositoryFile('package.json')) as { exports: Record<string, { source?: string }> };
 const ENTRIES = Object.values(exports).flatMap(({ source }) => (source === undefined ? [] : join(ROOT, source)));
 
 /** A project with a folder for each page. */
 let project: string;
-const pathOf = ({ file, name, place }: Block) => join(project, file, name ?? `line-${place.split(':')[1]}.ts`);
 
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'windtunnel-docs-'));
@@ -38,24 +48,10 @@ beforeAll(() => {
     const source = exports[`.${subpath}`]?.source;
     return source === undefined ? whole : join(ROOT, source);
   };
-  for (const block of [...MODULES, ...BLOCKS.filter(({ name, language }) => name !== undefined && language !== 'diff')]) {
-    mkdirSync(dirname(pathOf(block)), { recursive: true });
-    writeFileSync(pathOf(block), block.text.replaceAll(/@windtunnel\/harness([a-z/]+)/g, toSource));
-  }
+  const blocks = BLOCKS.map((block) => ({ ...block, text: block.text.replaceAll(/@windtunnel\/harness([a-z/]+)/g, toSource) }));
+  writeBlocks(project, blocks);
 });
 afterAll(() => rmSync(project, { recursive: true, force: true }));
-
-/** Runs `work` as a reader of the page would: in the folder with its files. */
-async function inFolderOf<T>({ file }: Block, work: () => Promise<T>): Promise<T> {
-  const before = process.cwd();
-  mkdirSync(join(project, file), { recursive: true });
-  process.chdir(join(project, file));
-  try {
-    return await work();
-  } finally {
-    process.chdir(before);
-  }
-}
 
 describe('links', () => {
   test.each(PAGES)('of %s lead to a file and a heading', (file) => {
@@ -94,11 +90,8 @@ describe('examples', () => {
   afterAll(() => api.close());
 
   test('compile', () => {
-    const { program } = compiled;
     const errors = MODULES.flatMap((block) =>
-      [...program.getSyntacticDiagnostics(pathOf(block)), ...program.getSemanticDiagnostics(pathOf(block))].map(
-        ({ text }) => `${block.place}: ${text}`,
-      ),
+      findCompileErrors(compiled, blockPath(project, block)).map((text) => `${block.place}: ${text}`),
     );
     expect(errors).toEqual([]);
   });
@@ -132,12 +125,10 @@ describe('examples', () => {
     expect(readRepositoryFile(file).match(/\* @example.*\n(?! *\* ```ts\n).*/g)).toBeNull();
   });
 
-  test.each(MODULES.filter(({ text }) => text.includes('export default defineScenario(')))(
-    '$place is a valid scenario',
-    async (block) => {
-      expect(await inFolderOf(block, () => loadScenarios([pathOf(block)], project))).toHaveLength(1);
-    },
-  );
+  test.each(BLOCKS.filter(isScenario))('$place is a valid scenario', async (block) => {
+    const path = blockPath(project, block);
+    expect(await inFolder(join(project, block.file), () => loadScenarios([path], project))).toHaveLength(1);
+  });
 
   test('that run are on the page of every building block', () => {
     const pages = PAGES.filter((file) => /^docs\/libraries\/[a-z]/.test(file));

@@ -27,12 +27,36 @@ const FENCED = /^( *)```(.*)\n([^]*?)^\1```$/gm;
 
 /** Fenced blocks of a page, or of the doc comments of a source file. */
 export function blocksOf(file: string): Block[] {
-  const page = file.endsWith('.md') ? readRepositoryFile(file) : readRepositoryFile(file).replaceAll(/^ *\*(?: |$)/gm, '');
+  return parseBlocks(file, readRepositoryFile(file));
+}
+
+/** Like `blocksOf`, for a file whose content is at hand. */
+export function parseBlocks(file: string, content: string): Block[] {
+  const page = file.endsWith('.md') ? content : content.replaceAll(/^ *\*(?: |$)/gm, '');
   return [...page.matchAll(FENCED)].map(({ 2: info = '', 3: text = '', index }) => {
     const [language = '', ...marks] = info.split(' ');
     const name = marks.find((mark) => mark.startsWith('file='))?.slice('file='.length);
     return { place: `${file}:${page.slice(0, index).split('\n').length}`, file, language, marks, name, text };
   });
+}
+
+/** Whether a block is TypeScript that compiles alone. */
+export function isModule({ language, marks }: Block): boolean {
+  return language === 'ts' && !marks.includes('fragment');
+}
+
+export function isScenario(block: Block): boolean {
+  return isModule(block) && block.text.includes('export default defineScenario(');
+}
+
+/** Whether the page tells its reader to save the block as a file. */
+export function isSavedFile(block: Block): block is Block & { readonly name: string } {
+  return block.name !== undefined && block.language !== 'diff';
+}
+
+/** Returns the lines that a block promises to print. */
+export function printsOf({ text }: Block): string[] {
+  return [...text.matchAll(/\/\/ prints: (.*)/g)].map(([, line = '']) => line);
 }
 
 const proseOf = (file: string): string => readRepositoryFile(file).replaceAll(FENCED, '');
