@@ -39,7 +39,8 @@ export interface LocalRead extends Read {
 }
 
 export interface LocalReadsOptions {
-  readonly store: Pick<Store, 'lookups' | 'prepareRead'>;
+  /** A simulated store never delays a commit, so it has no `prepareRead`. */
+  readonly store: Pick<Store, 'lookups'> & Partial<Pick<Store, 'prepareRead'>>;
   readonly readers: Pick<Pool<TripReader>, 'with'>;
   readonly clock: Clock;
   /** Receives the duration of each read. */

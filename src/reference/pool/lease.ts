@@ -17,7 +17,7 @@ export interface Entry<T> {
   /** Undefined while leased. */
   token: LeaseToken | undefined;
   /** From the manager's `watch`, for the current lease. */
-  checkRelease?: ReleaseCheck | undefined;
+  checkRelease: ReleaseCheck | undefined;
 }
 
 export interface LeaseOwner<T> {

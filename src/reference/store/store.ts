@@ -51,7 +51,7 @@ export interface Store {
    * Lets `readers` and `lookups` see everything applied. Call it before each read of a store with `delaysCommits`. Returns
    * undefined if there is nothing to wait for. Rejects like `apply`.
    */
-  prepareRead?(): Promise<void> | undefined;
+  prepareRead(): Promise<void> | undefined;
   /**
    * Makes everything applied durable. Resolves to the last index that no loss of power can undo.
    * Rejects with the file system's error. Then nobody knows what is durable, so the store must not

@@ -5,9 +5,8 @@ import type { Member, RunningMember } from '../../systems/running-system.ts';
 
 /** Observations that the run makes during a fault. */
 interface FaultWitness {
-  /** Whether the traffic is a test's own, which nobody counts. Such a test may begin its traffic only during the fault. */
-  readonly missesTraffic?: boolean;
-  operationsSucceeded(): number;
+  /** Undefined if the traffic is a test's own, which nobody counts. Such a test may begin its traffic only during the fault. */
+  operationsSucceeded(): number | undefined;
   /** The highest term in which a member said that it leads, or 0. */
   highestLeaderTerm(): number;
 }

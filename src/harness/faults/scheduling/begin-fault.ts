@@ -44,7 +44,7 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
   const kind = faultKind(fault.kind);
   for (const part of kind.needs) known(system[part], `this fault needs ${PARTS[part]}`);
   const victims = victimsOf(kind, fault, surroundings);
-  const succeeded = witness.missesTraffic === true ? undefined : witness.operationsSucceeded();
+  const succeeded = witness.operationsSucceeded();
   const begun = await kind.begin({
     ...surroundings,
     ...victims,

@@ -44,7 +44,7 @@ export async function beginInjected(input: unknown, site: FaultSite, random: Ran
   const surroundingsOf = (system: FaultSurroundings['system']): FaultSurroundings => ({
     system,
     everybody: factsOf(site.system).members,
-    witness: { missesTraffic: true, operationsSucceeded: () => 0, highestLeaderTerm: () => 0 },
+    witness: { operationsSucceeded: () => undefined, highestLeaderTerm: () => 0 },
     clock,
     // Equal forks make the fault choose the members that were predicted.
     random: random.fork('members'),
