@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
-import { MIN_HUNT_SEED } from '../../harness/faults/fault-kind.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import {
   type CommandDefinition,
@@ -19,7 +18,7 @@ import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../../harness/inputs/source/scenario-file.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 import { refuseTests } from '../inputs/read-tests.ts';
@@ -73,7 +72,6 @@ const OPTIONS = {
   ...INPUT_OPTIONS,
   ...SIZE_OPTIONS,
   duration: HUNT_OPTIONS.duration,
-  'compose-profile': PROFILE_OPTION,
 };
 
 type HuntInvocation = Invocation<typeof OPTIONS>;
@@ -117,7 +115,7 @@ Examples:
         .map((kind) => kind.trim()),
       majorities: flag(invocation, 'majorities'),
       repeats: wholeNumber(invocation, 'repeats', 0, MAX_REPEATS) ?? DEFAULT_REPEATS,
-      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? MIN_HUNT_SEED + freshSeed(),
+      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       save: newFileOf(invocation),
       results: resolve(text(invocation, 'results') ?? resultsFolder()),
     };
