@@ -39,6 +39,11 @@ test.for<[string, Record<string, string>]>([
     { 'api/requirements.txt': '-r ../pins/a', 'pins/a': '--constraint=b', 'pins/b': '-r a\ntax==VALUE' },
   ],
   ['a dotted key', { 'pyproject.toml': 'project.dependencies = ["tax==VALUE"]' }],
+  ['a quoted key', { 'pyproject.toml': '[project]\nname = "shop"\n"dependencies" = ["tax==VALUE"]' }],
+  ['a quoted package of Poetry', { 'pyproject.toml': '[tool.poetry.dependencies]\n"zope.interface" = { version = "VALUE" }' }],
+  ['an inline table', { 'pyproject.toml': 'tool = { poetry = { dependencies = { tax = "VALUE" } } }' }],
+  ['a number sign in a string', { Pipfile: '[packages]\ntax = { file = "https://example.com/tax.zip #VALUE" }' }],
+  ['a pyproject.toml with a conflict', { 'pyproject.toml': '<<<<<<< HEAD\n[project]\ndependencies = ["tax==VALUE"]' }],
   ['an override of PDM', { 'pyproject.toml': '[tool.pdm.resolution.overrides]\ntax = "VALUE"' }],
   ['an index', { 'pyproject.toml': '[[tool.poetry.source]]\nurl = "https://example.com/VALUE"' }],
   ['the group of a package', { 'pyproject.toml': '[dependency-groups]\ngroupVALUE = [\n"tax",\n]' }],
@@ -59,6 +64,9 @@ test.for<[string, Record<string, string>]>([
   ['a text that setup.py reads', { 'setup.py': 'setup(long_description=open("README.txt").read())', 'README.txt': 'VALUE' }],
   ['another section of setup.cfg', { 'setup.cfg': '[metadata]\nversion = VALUE\n[options]\n[flake8]\nignore = EVALUE' }],
   ['another tool', { 'pyproject.toml': '[project.urls]\nhome = "VALUE"\n[tool.shop]\ndependencies = ["VALUE"]' }],
+  ['a quoted version of the project', { 'pyproject.toml': '[project]\ndependencies = ["tax"]\n"version" = "VALUE"' }],
+  ['a description of several lines', { 'pyproject.toml': '[project]\ndescription = """\n[shop]\ntax = VALUE\n"""' }],
+  ['a linter with options', { 'pyproject.toml': '[tool.poetry.dependencies]\nblack = { version = "VALUE", extras = ["d"] }' }],
   ['a linter in setup.py', { 'setup.py': "setup(extras_require={'dev': [\n'ruff==VALUE',\n]})" }],
 ])('%s is no change of packages', async ([, files]) => {
   expect(await readEntries(files, '1')).toEqual(await readEntries(files, '2'));

@@ -2,7 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { readOptionalFile } from '../manifests.ts';
+import { parse } from 'smol-toml';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { readSavedText } from '../../../../runtime/saved-text.ts';
 import { TreeError } from '../run-in-tree.ts';
 import { findOwner } from './changed-manifests.ts';
 import { PythonEnvironment } from './python-environment.ts';
@@ -55,14 +57,16 @@ const LOCK_TOOLS: readonly LockTool[] = [
 
 const FOR_DEVELOPMENT = /(^|[_.-])(dev(elop(ment)?)?|test(s|ing)?|typing)[_.-]/;
 
-const READ_PYPROJECT = `import json, sys
-try: import tomllib
-except ImportError: from pip._vendor import tomli as tomllib
-file = tomllib.load(open(sys.argv[1], 'rb'))
-project = file.get('project', {})
-groups = [*project.get('optional-dependencies', {}).values(), *file.get('dependency-groups', {}).values()]
-is_dynamic = any('dependencies' in key for key in project.get('dynamic', []))
-print(json.dumps([project.get('dependencies', []), [each for group in groups for each in group if isinstance(each, str)], is_dynamic]))`;
+interface Pyproject {
+  readonly project?: {
+    readonly dependencies?: readonly string[];
+    readonly 'optional-dependencies'?: Readonly<Record<string, readonly string[]>>;
+    readonly dynamic?: readonly string[];
+  };
+  /** An item that is no string includes another group. */
+  readonly 'dependency-groups'?: Readonly<Record<string, readonly unknown[]>>;
+  readonly tool?: { readonly poetry?: { readonly dependencies?: object } };
+}
 
 /**
  * Makes the environment of a side, and returns the versions of its packages.
@@ -115,22 +119,38 @@ async function findLockTool(path: string): Promise<LockTool | undefined> {
   );
   if (tool !== undefined) return tool;
   if (name === PIPENV.manifest) return { ...PIPENV, install: ['install'] };
-  return /^\[tool\.poetry\.dependencies\]/m.test((await readOptionalFile(path)) ?? '') ? POETRY : undefined;
+  if (name !== POETRY.manifest) return undefined;
+  const { tool: settings } = await readPyproject(path);
+  return settings?.poetry?.dependencies === undefined ? undefined : POETRY;
 }
 
-async function choosePipArguments(path: string, { own, other }: SideManifest, environment: PythonEnvironment): Promise<string[]> {
+/** @throws TreeError if the file is not TOML */
+async function readPyproject(path: string): Promise<Pyproject> {
+  try {
+    return parse(await readSavedText(path));
+  } catch (error) {
+    throw new TreeError(`pyproject.toml: ${errorMessage(error)}`);
+  }
+}
+
+/** Returns the required packages, and the optional ones that only this side lists. */
+async function chooseFromPyproject(path: string, { own, other }: SideManifest): Promise<string[]> {
+  const { project = {}, 'dependency-groups': groups = {} } = await readPyproject(path);
+  const { dependencies = [], 'optional-dependencies': extras = {}, dynamic = [] } = project;
+  // Only the build backend knows such dependencies.
+  if (dynamic.some((key) => key.includes('dependencies'))) return ['--editable', dirname(path)];
+  const lists = ({ entries }: PythonManifest, requirement: string): boolean =>
+    entries.some((entry) => entry.startsWith(JSON.stringify(requirement)));
+  const optional = [...Object.values(extras), ...Object.values(groups)].flat().filter((each) => typeof each === 'string');
+  const wanted = [...dependencies, ...optional.filter((each) => lists(own, each) && !lists(other, each))];
+  return wanted.length === 0 ? [] : ['--', ...wanted];
+}
+
+async function choosePipArguments(path: string, manifest: SideManifest, environment: PythonEnvironment): Promise<string[]> {
   const name = basename(path);
   if (name.startsWith('setup.')) return ['--editable', dirname(path)];
-  if (name === 'pyproject.toml') {
-    const printed = await environment.runPython(['-c', READ_PYPROJECT, path]);
-    const [required, optional, isDynamic] = JSON.parse(printed) as [string[], string[], boolean];
-    // Only the build backend knows such dependencies.
-    if (isDynamic) return ['--editable', dirname(path)];
-    const lists = ({ entries }: PythonManifest, requirement: string): boolean =>
-      entries.some((entry) => entry.includes(JSON.stringify(requirement)) || entry.includes(`'${requirement}'`));
-    const wanted = [...required, ...optional.filter((each) => lists(own, each) && !lists(other, each))];
-    return wanted.length === 0 ? [] : ['--', ...wanted];
-  }
+  if (name === 'pyproject.toml') return chooseFromPyproject(path, manifest);
+  const { own, other } = manifest;
   const changed = own.entries.filter((entry) => !other.entries.includes(entry));
   // Options, such as another index or hashes, apply only if pip reads the file itself.
   const isPlain = changed.every((entry) => /^\w/.test(entry)) && !own.entries.some((entry) => /(^|\s)-[^r]/.test(entry));

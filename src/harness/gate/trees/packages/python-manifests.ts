@@ -2,7 +2,8 @@
 // the settings of other tools, and the project's own version and description.
 
 import { basename } from 'node:path';
-import { jsonObjectIn } from '../../../../runtime/attempt.ts';
+import { parse, type TomlTable } from 'smol-toml';
+import { attempt, jsonObjectIn } from '../../../../runtime/attempt.ts';
 
 export interface PythonManifest {
   /** Two versions of a file with the same entries install the same packages. */
@@ -16,13 +17,9 @@ type Pin = readonly [name: string, version: string];
 /** @param text '' for a side that lacks the file */
 export function readPythonManifest(file: string, text: string): PythonManifest {
   const name = basename(file);
-  const lines = text
-    .split(/\r?\n/)
-    .map((line) => line.replace(/(^|\s)#.*/, '').trim())
-    .filter((line) => line !== '');
   if (name === 'Pipfile.lock') return readPipfileLock(text);
-  if (/^(uv|poetry|pdm)\.lock$|^pylock\./.test(name)) return readTomlLock(lines);
-  const entries = selectEntries(name, lines);
+  if (/^(uv|poetry|pdm)\.lock$|^pylock\./.test(name)) return readTomlLock(text);
+  const entries = selectEntries(name, text);
   // A requirement with a marker may not apply to this machine.
   const exact = entries.flatMap((entry) => (entry.includes(';') ? [] : [...entry.matchAll(EXACT)]));
   return toManifest(
@@ -31,8 +28,12 @@ export function readPythonManifest(file: string, text: string): PythonManifest {
   );
 }
 
-function selectEntries(name: string, lines: readonly string[]): readonly string[] {
-  if (name === 'pyproject.toml') return selectFromPyproject(lines);
+function selectEntries(name: string, text: string): readonly string[] {
+  if (name === 'pyproject.toml' || name === 'Pipfile') return readTomlEntries(text);
+  const lines = text
+    .split(/\r?\n/)
+    .map((line) => line.replace(/(^|\s)#.*/, '').trim())
+    .filter((line) => line !== '');
   if (name === 'setup.cfg') return selectFromSetupConfig(lines);
   if (name === 'setup.py') return lines.map((line) => line.replaceAll(OWN_DESCRIPTION, '')).filter((line) => /\w/.test(line));
   return lines;
@@ -72,18 +73,26 @@ function readPipfileLock(text: string): PythonManifest {
   );
 }
 
-/** Lock files are generated, so each key of a package has a line of its own. */
-function readTomlLock(lines: readonly string[]): PythonManifest {
-  // Poetry ends its file with a hash of pyproject.toml.
-  const text = lines.filter((line) => !/^content[-_]hash = /.test(line)).join('\n');
-  const [, ...tables] = text.split(/^\[\[packages?\]\]$/m);
-  if (tables.length === 0) return toManifest(lines, []);
-  const read = (table: string, key: string): string => new RegExp(`^${key} = ["'](.*)["']`, 'm').exec(table)?.[1] ?? '';
-  const installed = tables.filter((table) => !/^source = \{ (editable|virtual) /m.test(table));
-  return toManifest(
-    installed.map((table) => `name = "${read(table, 'name')}"${table.trimEnd()}`),
-    installed.map((table): Pin => [read(table, 'name'), read(table, 'version')]).filter(([, version]) => version !== ''),
-  );
+interface LockedPackage {
+  readonly name: string;
+  readonly version?: string;
+  /** In uv.lock, these two keys mark the project itself. */
+  readonly source?: { readonly editable?: string; readonly virtual?: string };
+}
+
+function readTomlLock(text: string): PythonManifest {
+  const lock = attempt(() => parse(text));
+  const packages: unknown = lock?.['package'] ?? lock?.['packages'];
+  if (!Array.isArray(packages)) return toManifest(readTomlEntries(text), []);
+  const entries: string[] = [];
+  const pins: Pin[] = [];
+  for (const locked of packages as LockedPackage[]) {
+    const { name, version, source } = locked;
+    if (source?.editable !== undefined || source?.virtual !== undefined) continue;
+    entries.push(`${name} ${JSON.stringify(locked)}`);
+    if (version !== undefined) pins.push([name, version]);
+  }
+  return toManifest(entries, pins);
 }
 
 /** Matches the keys that only describe the project, in the standard table and in Poetry's. */
@@ -92,19 +101,33 @@ const DESCRIBING_KEY =
 /** A table below `tool` belongs to that tool alone (PEP 518), so it affects an install only if the tool installs. */
 const OTHER_TOOL = /^tool\.(?!(uv|poetry|pdm|setuptools\.dynamic|hatch\.metadata|flit\.metadata)(\.|$))/;
 
-/** Each entry ends with its key, because a package that moves from an optional group to the required ones gets installed. */
-function selectFromPyproject(lines: readonly string[]): string[] {
+/** Matches the tables whose keys are the names of packages. */
+const PACKAGE_TABLE = /(dependencies|packages|sources|overrides)$/;
+
+function readTomlEntries(text: string): string[] {
+  const table = attempt(() => parse(text));
+  // Any change of an invalid file counts, so that the installer reports the error.
+  return table === undefined ? [text] : selectFromTable(table, '');
+}
+
+/**
+ * Returns an entry for each item of a list, and for each other value. An entry begins with its package, if it has one. It ends
+ * with its path, because a package that moves from an optional group to the required ones gets installed.
+ */
+function selectFromTable(table: TomlTable, tablePath: string): string[] {
   const entries: string[] = [];
-  let table: string[] = [];
-  let key = '';
-  for (const line of lines) {
-    const header = /^\[+([^\],]+)\]+$/.exec(line)?.[1];
-    if (header !== undefined) table = [header.trim()];
-    key = /^([\w.-]+)\s*=/.exec(line)?.[1] ?? key;
-    const path = [...table, key].join('.').replaceAll(/["']/g, '');
-    if (header === undefined && !DESCRIBING_KEY.test(path) && !OTHER_TOOL.test(path)) entries.push(`${line} # ${path}`);
+  for (const [key, value] of Object.entries(table)) {
+    const path = tablePath === '' ? key : `${tablePath}.${key}`;
+    if (isTable(value) && !PACKAGE_TABLE.test(tablePath)) entries.push(...selectFromTable(value, path));
+    else if (DESCRIBING_KEY.test(path) || OTHER_TOOL.test(path)) continue;
+    else if (Array.isArray(value)) entries.push(...value.map((item) => `${JSON.stringify(item)} # ${path}`));
+    else entries.push(`${key} = ${JSON.stringify(value)} # ${path}`);
   }
   return entries;
+}
+
+function isTable(value: unknown): value is TomlTable {
+  return typeof value === 'object' && !Array.isArray(value) && !(value instanceof Date);
 }
 
 /** setuptools takes packages from the sections `options`, and their sources from `easy_install`. */

@@ -6,9 +6,9 @@ import { normaliseName, type PythonManifest } from './python-manifests.ts';
 const TOOL =
   /^(mypy|(based)?pyright|pyrefly|pyre-check|pytype|ty|ruff|black|isort|yapf|autopep8|(flake8|pylint)(-.+)?|pycodestyle|pyflakes|bandit|codespell|pre-commit|tox|nox|twine|types-.+|.+-stubs)$/;
 
-/** Matches the package of a requirement, of a line of pyproject.toml, or of a lock file's entry. */
-const PACKAGE = /^(?:name = |\[)?["']?(\w[\w.-]*)/;
-/** Matches a line of TOML or Python that has a list, or begins with a string. It may have several requirements. */
+/** Matches the package of a requirement, or of an entry of pyproject.toml or a lock file. */
+const PACKAGE = /^\[?["']?(\w[\w.-]*)/;
+/** Matches an entry that assigns a list, or begins with a string. It may have several requirements. */
 const SEVERAL = /^[\w.-]+\s*=\s*\[|^["']/;
 
 /** Returns a manifest without the tools that no measured command names. */
