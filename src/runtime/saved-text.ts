@@ -4,15 +4,17 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 
-/** The encoding that a byte order mark at the start of `bytes` names. Default: UTF-8. */
-export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+/** Returns the encoding that a byte order mark at the start of `bytes` names, or `unmarked` if there is no mark. */
+export function encodingOf(bytes: Uint8Array, unmarked = 'utf-8'): string {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
-  return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
+  if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return 'utf-8';
+  return unmarked;
 }
 
-/** Returns the text without its byte order mark. */
-export function decodeSavedText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+/** Returns the text without its byte order mark. @throws RangeError if it needs `unmarked`, and that is no encoding */
+export function decodeSavedText(bytes: Uint8Array, unmarked?: string): string {
+  return new TextDecoder(encodingOf(bytes, unmarked)).decode(bytes);
 }
 
 /** Reads a text file in UTF-8 or UTF-16. Rejects like `readFile`. */

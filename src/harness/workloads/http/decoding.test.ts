@@ -55,13 +55,20 @@ test.each<[string, Buffer, Record<string, string>]>([
   ['UTF-16 with a mark', Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16(), inCharset('utf-16')],
   ['UTF-16', Buffer.from(TEXT, 'utf16le'), inCharset('UTF-16LE')],
   ['Latin-1', Buffer.from(TEXT, 'latin1'), inCharset('"ISO-8859-1"')],
-  ['UTF-8 that is called Latin-1', Buffer.from(TEXT), inCharset('ISO-8859-1')],
+  ['UTF-8 with a mark that is called Latin-1', Buffer.from(`\uFEFF${TEXT}`), inCharset('ISO-8859-1')],
+  ['an unknown charset', Buffer.from(TEXT), inCharset('utf8mb4')],
+  ['an invalid Content-Type', Buffer.from(TEXT), { 'content-type': 'json' }],
 ])('%s is decoded for checks, clients and messages', async (_, body, headers) => {
   const url = await answering(body, headers);
   expect(await send(url, { check: isMueller })).toMatchObject({ outcome: 'ok' });
   const reply = await client().get(url);
   expect([reply.text(), reply.json()]).toEqual([TEXT, { name: 'Müller' }]);
   expect(await send(await answering(body, headers, 500))).toMatchObject({ code: 'HTTP_500', message: TEXT });
+});
+
+test('the charset is obeyed even if the body is valid UTF-8', async () => {
+  const reply = await client().get(await answering(Buffer.from('ü'), inCharset('ISO-8859-1')));
+  expect(reply.text()).toBe('Ã¼');
 });
 
 test('the bytes received are those on the wire', async () => {

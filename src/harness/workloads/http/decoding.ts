@@ -1,9 +1,10 @@
 // Decodes the body of a response: its compression (RFC 9110, section 8.4) and its charset.
 
-import { isUtf8 } from 'node:buffer';
+import { MIMEType } from 'node:util';
 import zlib from 'node:zlib';
+import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { decodeSavedText, encodingOf } from '../../../runtime/saved-text.ts';
+import { decodeSavedText } from '../../../runtime/saved-text.ts';
 import type { HttpAnswer } from './inputs.ts';
 import { AnswerTooLarge } from './answer-limits.ts';
 
@@ -58,17 +59,14 @@ export function decompressed(body: Buffer, headers: Headers, maxBytes: number, p
   }, body);
 }
 
-/** Returns the text of a body, without a byte order mark. A byte order mark takes precedence over the charset in the headers. */
+/** Returns the charset that the Content-Type names, if it is valid and names one. */
+export function findCharset(headers: Headers): string | undefined {
+  const type = headers['content-type'];
+  if (type === undefined) return undefined;
+  return attempt(() => new MIMEType(String(type)))?.params.get('charset') ?? undefined;
+}
+
+/** Returns the text of a body. As in browsers, a byte order mark overrides the charset, and an unknown charset is ignored. */
 export function decodeBodyText(body: Buffer, headers: Headers): string {
-  const charset = /;\s*charset="?([\w.:-]+)/i.exec(String(headers['content-type']))?.[1];
-  if (charset === undefined || encodingOf(body) !== 'utf-8') return decodeSavedText(body);
-  // Decode valid UTF-8 as UTF-8, whatever charset is named. Servers often label UTF-8 as Latin-1, whereas real Latin-1 is hardly
-  // ever valid UTF-8.
-  if (!/^utf-16/i.test(charset) && isUtf8(body)) return decodeSavedText(body);
-  try {
-    return new TextDecoder(charset).decode(body);
-  } catch {
-    // The charset is unknown, so decode the body as if it named none.
-    return decodeSavedText(body);
-  }
+  return attempt(() => decodeSavedText(body, findCharset(headers))) ?? decodeSavedText(body);
 }

@@ -2,6 +2,8 @@
 // allocated at their largest possible size, because pages of shared memory that are never written take no memory.
 
 import { isUtf8 } from 'node:buffer';
+import { TextDecoder } from 'node:util';
+import { attempt } from '../../../runtime/attempt.ts';
 import { encodingOf } from '../../../runtime/saved-text.ts';
 
 const [LF, CR, CTRL_Z] = [0x0a, 0x0d, 0x1a];
@@ -12,45 +14,47 @@ const CHUNK_BYTES = 1 << 15;
  * three.
  */
 const MAX_GROWTH = 3;
+const ENCODING_REMEDY = `save the file as "CSV UTF-8", or name its encoding, such as encoding: 'windows-1252' or 'utf-16le'`;
 
 export function sharedBytes(size: number): Buffer {
   return Buffer.from(new SharedArrayBuffer(size));
 }
 
-/** Returns the file as UTF-8. It may change `bytes`, and return a part of them. */
+/**
+ * Returns the file as UTF-8. It may change `bytes`, and return a part of them.
+ * @param named the encoding of a file without a byte order mark. Default: UTF-8
+ * @throws Error if the file is not text in that encoding
+ */
 export function toUtf8(bytes: Buffer, named: string | undefined): Buffer {
-  const encoding = detectEncoding(bytes, named);
-  return withoutMarks(encoding === undefined ? bytes : transcode(bytes, encoding));
+  refuseArchive(bytes);
+  const decoder = new TextDecoder(encodingOf(bytes, named), { fatal: true });
+  const text = decoder.encoding === 'utf-8' ? bytes : attempt(() => transcode(bytes, decoder));
+  // UTF-16 and UTF-32 are valid in most other encodings too, but then have zero bytes beside each ASCII character.
+  if (text === undefined || text.subarray(0, nextLine(text, 0)).includes(0))
+    throw new Error(`the file is not ${decoder.encoding.toUpperCase()}: ${ENCODING_REMEDY}`);
+  if (!isUtf8(text)) throw new Error(`line ${findInvalidLine(text)} is not UTF-8: ${ENCODING_REMEDY}`);
+  return withoutMarks(text);
 }
 
-/** Returns the file's encoding, or undefined for valid UTF-8. */
-function detectEncoding(bytes: Buffer, named: string | undefined): string | undefined {
+function findInvalidLine(bytes: Buffer): number {
+  let line = 1;
+  for (let at = 0; isUtf8(bytes.subarray(at, nextLine(bytes, at))); at = nextLine(bytes, at)) line++;
+  return line;
+}
+
+function refuseArchive(bytes: Buffer): void {
   const start = bytes.toString('hex', 0, 4);
   if (start === '504b0304' || start === 'd0cf11e0')
     throw new Error('the file is a workbook or an archive: save it as "CSV UTF-8"');
   if (start.startsWith('1f8b')) throw new Error('the file is compressed with gzip: unpack it');
-  if (start === 'fffe0000' || start === '0000feff') throw new Error('the file is UTF-32: save it as UTF-8');
-  if (encodingOf(bytes) !== 'utf-8') return encodingOf(bytes);
-  if (start.startsWith('efbbbf') && isUtf8(bytes)) return undefined;
-  if (named !== undefined) return named;
-  // UTF-16 without a byte order mark has a zero byte beside each ASCII character.
-  const zero = bytes.subarray(0, 16).indexOf(0);
-  if (zero >= 0 && bytes.length % 2 === 0) return zero % 2 === 1 ? 'utf-16le' : 'utf-16be';
-  if (isUtf8(bytes)) return undefined;
-  let line = 1;
-  for (let at = 0; isUtf8(bytes.subarray(at, nextLine(bytes, at))); at = nextLine(bytes, at)) line++;
-  throw new Error(
-    `line ${line} is not UTF-8: save the file as "CSV UTF-8", or name its encoding, such as encoding: 'windows-1252'`,
-  );
 }
 
-function transcode(bytes: Buffer, encoding: string): Buffer {
-  const decoder = new TextDecoder(encoding);
+function transcode(bytes: Buffer, decoder: TextDecoder): Buffer {
   const text = sharedBytes(bytes.length * MAX_GROWTH);
   let length = 0;
-  // Decoding as a stream also avoids a shortcut of some Node versions, which read windows-1252 as Latin-1.
   for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
     length += text.write(decoder.decode(bytes.subarray(at, at + CHUNK_BYTES), { stream: true }), length);
+  length += text.write(decoder.decode(), length);
   return text.subarray(0, length);
 }
 

@@ -15,7 +15,7 @@ export interface DataFile {
   readonly per?: 'iteration' | 'user';
   /** Format of the file. Default: by its extension, and otherwise 'csv'. */
   readonly format?: 'csv' | 'json' | 'jsonl';
-  /** Encoding of the file, such as 'windows-1252'. Default: UTF-8 or UTF-16, detected from the file. */
+  /** Encoding of the file, such as 'windows-1252'. A byte order mark overrides it. Default: UTF-8. */
   readonly encoding?: string;
   /** Columns of CSV whose values become numbers. All others stay text. */
   readonly numbers?: readonly string[];

@@ -1,7 +1,7 @@
 // Finds the forms of a page, and the request that a browser would send for one (HTML standard, "Form submission").
 
 import { ancestorsOf, attributeOf, descendantsOf, hasAttribute, type HtmlElement, textOf } from './elements.ts';
-import { chooseEncoding, UTF_8 } from './form-encoding.ts';
+import { chooseFormEncoding, UTF_8 } from './form-encoding.ts';
 
 export interface HtmlForm {
   readonly element: HtmlElement;
@@ -72,9 +72,9 @@ export function fieldNamesOf({ controls }: HtmlForm): string[] {
  * Returns the request for a form that the user has not changed.
  * @param button the button that is clicked, if any
  */
-export function requestOf(form: HtmlForm, button: HtmlElement | undefined, pageEncoding = UTF_8): FormRequest {
-  const accepted = attributeOf(form.element, 'accept-charset');
-  const encoding = accepted === undefined ? pageEncoding : (chooseEncoding(accepted.split(/[\s,]+/)) ?? UTF_8);
+export function requestOf(form: HtmlForm, button: HtmlElement | undefined, pageEncoding?: string): FormRequest {
+  const labels = attributeOf(form.element, 'accept-charset') ?? pageEncoding;
+  const encoding = labels === undefined ? UTF_8 : chooseFormEncoding(labels.split(/[\s,]+/));
   const setting = (name: string) => (button && attributeOf(button, `form${name}`)) ?? attributeOf(form.element, name) ?? '';
   return {
     method: setting('method').toLowerCase() === 'post' ? 'POST' : 'GET',

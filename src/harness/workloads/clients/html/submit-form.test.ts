@@ -105,6 +105,13 @@ test.each([
   ['text/html;charset=latin1', `${POST}<input name=t><input name=u value=\xc3\xbc>`, '&u=%C3%BC'],
   ['text/html;charset=latin1', `${POST}<input name=t><input type=hidden name=_charset_>`, '_charset_=windows-1252'],
   ['text/html;charset=latin1', '<form method=post enctype=multipart/form-data><input name=t>', '\r\n\xfc\x80&#26085;\r\n'],
+  ['text/html', '<form method=post accept-charset=utf-16><input name=t>', 't=%C3%BC%E2%82%AC'],
+  ['text/html;charset=latin1', `${POST}<input name=t><input name=u value="a +~*">`, '&u=a+%2B%7E*'],
+  [
+    'text/html;charset=latin1',
+    '<form method=post enctype=multipart/form-data><input name=t><input name=u value="a +%41">',
+    '\r\na +%41\r\n',
+  ],
   ['text/html', `${POST}<input name=t>`, 't=%C3%BC%E2%82%AC'],
 ])('a form of the type %s, %s, is sent with %j', async (type, html, expected) => {
   let sent = '';
