@@ -1,6 +1,7 @@
 // Reads from the text of an SQL statement how it chooses, orders and bounds its rows. It needs no connection, and fits any dialect.
 
 import { isSameName } from '../../result/plans/statement-plan.ts';
+import { isWord, QUALIFIED_NAME, splitName, splitSqlTokens } from './sql-tokens.ts';
 import { describeSql, normaliseTable } from './sql-traits.ts';
 import { cacheByText } from './text-cache.ts';
 
@@ -72,12 +73,8 @@ interface Token {
   readonly depth: number;
 }
 
-const NAME = String.raw`"[^"]+"|\x60[^\x60]+\x60|[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*`;
-const NAME_PART = new RegExp(NAME, 'g');
-const IS_NAME = new RegExp(`^(?:${NAME})`);
-const TOKEN = new RegExp(String.raw`(?:${NAME})(?:\.(?:${NAME}))*|[<>=!]+|\S`, 'g');
 /** A cast to text leaves the index of a varchar usable. Any other cast of a column is a function of it. */
-const CAST_COLUMN = new RegExp(String.raw`(?<![\w$."])((?:${NAME})(?:\.(?:${NAME}))*)::(?!text\b)`, 'g');
+const CAST_COLUMN = new RegExp(String.raw`(?<![\w$."])(${QUALIFIED_NAME})::(?!text\b)`, 'g');
 const CAST = /::\w+(?: varying| precision| with(?:out)? time zone)?(?:\[\])?/gi;
 const BEFORE_TABLE = /^(?:from|join|update|only|using|[,(])$/;
 const KEYWORD =
@@ -94,7 +91,7 @@ const OPERATORS: ReadonlyMap<string, ColumnCondition['operator']> = new Map([
 const VALUE = /^(?:(?:\w+ )?\( (?:array \[ )?|- |\w+ )?\?|^(?:null|current_\w+|now \()/;
 
 const byText = cacheByText((sql): SqlShape => {
-  const tokens = splitTokens(sql);
+  const tokens = readTokens(sql);
   const clauses = findClauses(tokens);
   const tables = findTableUses(tokens, clauses, sql);
   const branches = findBranches(tokens);
@@ -148,9 +145,10 @@ function join(tokens: readonly Token[]): string {
   return tokens.map(({ word }) => word).join(' ');
 }
 
-function splitTokens(sql: string): Token[] {
+function readTokens(sql: string): Token[] {
+  const withoutCasts = sql.replaceAll(CAST_COLUMN, 'cast($1)::').replaceAll(CAST, '');
   let depth = 0;
-  return (sql.replaceAll(CAST_COLUMN, 'cast($1)::').replaceAll(CAST, '').match(TOKEN) ?? []).map((text) => {
+  return splitSqlTokens(withoutCasts).map((text) => {
     if (text === ')') depth = Math.max(0, depth - 1);
     const token = { text, word: text.toLowerCase(), depth };
     if (text === '(') depth++;
@@ -210,12 +208,8 @@ function withInnerTokens(tokens: readonly Token[], isChosen: (token: Token, at: 
   return chosen;
 }
 
-function splitName(text: string): string[] {
-  return (text.match(NAME_PART) ?? []).map((part) => part.replaceAll(/["`]/g, ''));
-}
-
 function isName(token: Token | undefined): token is Token {
-  return token !== undefined && IS_NAME.test(token.text) && !KEYWORD.test(token.word);
+  return token !== undefined && isWord(token.text) && !KEYWORD.test(token.word);
 }
 
 function findTableUses(tokens: readonly Token[], clauses: readonly string[], sql: string): TableUse[] {

@@ -1,6 +1,7 @@
 // Reads from the text of an SQL statement what it writes and locks, and which tables it names. Views, triggers and functions hide that.
 
 import type { StatementTraits } from './database-protocol.ts';
+import { isWord, splitName, splitSqlTokens, unquote } from './sql-tokens.ts';
 import { cacheByText } from './text-cache.ts';
 import type { CallLabel } from './wire-protocol.ts';
 
@@ -17,9 +18,6 @@ export interface SqlTraits extends StatementTraits {
   readonly skipsLocked: boolean;
 }
 
-const NAME = String.raw`(?:"[^"]+"|\x60[^\x60]+\x60|[\w$\x80-\uffff]+)`;
-const TOKEN = new RegExp(String.raw`${NAME}(?:\.${NAME})*|[(),;]`, 'g');
-const LAST_NAME = new RegExp(`${NAME}$`);
 /** A user's table may begin with pg_ too, as pg_search_documents does. So these are the catalogs that drivers and ORMs read. */
 const SYSTEM_TABLE =
   /^(?:pg_(?:catalog\.|stat|auth|repl|prepared|timezone|(?:am|attrdef|attribute|class|collation|constraint|database|depend|description|enum|extension|index(?:es)?|inherits|locks|namespace|proc|range|roles|sequences?|settings|tables|trigger|type|user|(?:mat)?views)$)|information_schema\.|performance_schema\.|mysql\.|dual$)/;
@@ -68,11 +66,7 @@ export function describeSql({ sql = '' }: Pick<CallLabel, 'sql'>): SqlTraits {
 
 /** Returns a table's name as `StatementTraits.tables` has it. */
 export function normaliseTable(name: string): string {
-  return unquote(LAST_NAME.exec(name)?.[0] ?? name).toLowerCase();
-}
-
-function unquote(text: string): string {
-  return text.replaceAll(/["`]/g, '');
+  return (splitName(name).at(-1) ?? name).toLowerCase();
 }
 
 function classifyWrites(statement: string): ('cumulative' | 'delete' | 'other')[] {
@@ -92,7 +86,7 @@ function classifyLock(statements: readonly string[], isWrite: boolean): SqlTrait
 }
 
 function findTables(text: string): string[] {
-  const tokens = text.match(TOKEN) ?? [];
+  const tokens = splitSqlTokens(text).filter((token) => '(),;'.includes(token) || isWord(token));
   const [tables, subqueries] = [new Set<string>(), new Set<string>()];
   // Each pair of parentheses is a scope. FROM names no table in a function, as in `extract(year from born)`.
   let scope = { isStatement: true, isInList: false };
