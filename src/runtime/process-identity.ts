@@ -1,15 +1,13 @@
 // Tells a process from a later one with the same id, by its start time. Linux has that time in /proc. Other systems are asked
 // with `ps`, which blocks the thread for some milliseconds.
 
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { attempt } from './attempt.ts';
+import { readProcessStat, readProcFile, TICKS_PER_SECOND } from './process-stat.ts';
 import { ProgramError, runProgramSync } from './program.ts';
 
 /** 'unknown' means that `ps` failed, so the process may still run. */
 type ProcessStart = number | 'ended' | 'unknown';
-
-/** Linux reports start times in hundredths of a second. */
-const TICK_MS = 10;
 
 /** Whether some process has this id. It may be a zombie, or a later process. This check starts no program. */
 export function isPidInUse(pid: number): boolean {
@@ -48,19 +46,13 @@ export function startWallTimeOf(pid: number, nowWallMs: number): number | undefi
   if (theirs === undefined) return undefined;
   if (process.platform !== 'linux') return theirs * 1_000;
   const ours = startTimeOf(process.pid);
-  return ours === undefined ? undefined : nowWallMs - process.uptime() * 1_000 + (theirs - ours) * TICK_MS;
+  return ours === undefined ? undefined : nowWallMs - process.uptime() * 1_000 + ((theirs - ours) * 1_000) / TICKS_PER_SECOND;
 }
 
 function readStart(pid: number): ProcessStart {
-  return process.platform === 'linux' ? readStartFromProc(pid) : readStartWithPs(pid);
-}
-
-function readStartFromProc(pid: number): ProcessStart {
-  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  if (stat === undefined) return 'ended';
-  // See proc(5). The second field is a name in parentheses, and may contain any character.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields[0] === 'Z' || fields[0] === 'X' ? 'ended' : Number(fields[19]);
+  if (process.platform !== 'linux') return readStartWithPs(pid);
+  const stat = readProcessStat(pid);
+  return stat === undefined || stat.isZombie ? 'ended' : stat.startedTicks;
 }
 
 function readStartWithPs(pid: number): ProcessStart {
@@ -91,6 +83,6 @@ export function processNamespace(): string {
 
 /** Returns the id that a process has in its own PID namespace. That is `pid` for a process without one, or one that is gone. */
 export function readInnerPid(pid: number): number {
-  const status = attempt(() => readFileSync(`/proc/${pid}/status`, 'latin1')) ?? '';
+  const status = readProcFile(`/proc/${pid}/status`) ?? '';
   return Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1] ?? pid);
 }

@@ -1,8 +1,9 @@
 // Lists the processes of this machine, and stops a process together with its descendants.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { attempt } from './attempt.ts';
 import type { Clock } from './clock.ts';
+import { readProcessStat } from './process-stat.ts';
 import { STOP_GRACE_MS } from './step-timeout.ts';
 import { poll } from './wait.ts';
 
@@ -24,24 +25,12 @@ const STOP_POLL_MS = 50;
 
 /** Returns all processes of Linux, except zombies, which have ended. */
 export function listFromProc(): TreeProcess[] {
-  return readdirSync('/proc').flatMap((name) => {
-    if (!/^\d+$/.test(name)) return [];
-    const [state = 'X', parent, group] = attempt(() => statOf(Number(name))) ?? [];
-    return state === 'Z' || state === 'X' ? [] : [{ pid: Number(name), parent: Number(parent), group: Number(group) }];
-  });
-}
-
-/** The fields of proc_pid_stat(5) from the third on. @throws if the process is gone */
-export function statOf(pid: number): string[] {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  // The second field, the program's name in parentheses, may hold anything.
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-}
-
-/** Returns the CPU time of a process in hundredths of a second, or 0 if the process is gone. */
-export function readCpuTicks(pid: number): number {
-  const [user = 0, system = 0] = attempt(() => statOf(pid).slice(11, 13)) ?? [];
-  return Number(user) + Number(system);
+  const processes: TreeProcess[] = [];
+  for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
+    const stat = readProcessStat(pid);
+    if (stat?.isZombie === false) processes.push({ pid, parent: stat.parent, group: stat.group });
+  }
+  return processes;
 }
 
 /** Returns the ids of the processes that `isRoot` accepts, and those of their descendants. */

@@ -7,7 +7,8 @@ import { type MetricsEndpoint, scrapeEndpoint } from '../metrics/run-metrics.ts'
 import { numberOf } from '../metrics/sample-line.ts';
 import { CpuMeter } from '../resources/cpu-meter.ts';
 import { DiskMeter } from '../resources/disk-meter.ts';
-import { memoryOf, statOf, uptimeTicks } from '../resources/proc-files.ts';
+import { memoryOf, uptimeTicks } from '../resources/proc-files.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 import { type LogReading, readLogSizes } from './log-sizes.ts';
 import type { CounterNamer } from './own-counters.ts';
 import { addUpTraffic, subtractTraffic, toWork, type Traffic } from './traffic.ts';
@@ -89,7 +90,7 @@ export class WorkMeter {
     const ticks = uptimeTicks();
     for (const [member, pids] of this.#cpu.findProcesses())
       for (const pid of pids) {
-        const startedTicks = statOf(pid)?.startedTicks;
+        const startedTicks = readProcessStat(pid)?.startedTicks;
         const memoryBytes = memoryOf(pid)?.own;
         if (startedTicks !== undefined && memoryBytes !== undefined) processes.set(pid, { member, startedTicks, memoryBytes });
       }

@@ -4,7 +4,8 @@
 import { sum } from '../../../runtime/sum.ts';
 import type { ContainerProcess, SeenMember } from '../../systems/members/seen-member.ts';
 import type { Family } from '../../systems/members/process-family.ts';
-import { isInContainer, numbersIn, readThreadName, statOf, threadTimesOf } from './proc-files.ts';
+import { isInContainer, numbersIn, readThreadName, threadTimesOf } from './proc-files.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 import { ProcessOwners } from './process-owners.ts';
 
 /** The seconds so far of a process, and of the children that it has waited for. */
@@ -80,7 +81,7 @@ export class CpuMeter {
   }
 
   #readProcess(pid: number, endedBefore = 0): [number, ProcessSeconds][] {
-    const stat = statOf(pid);
+    const stat = readProcessStat(pid);
     let living = 0;
     let notForRequests = 0;
     for (const thread of numbersIn(`/proc/${pid}/task`) ?? []) {

@@ -3,7 +3,8 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { dropCachedFiles } from './page-cache.ts';
-import { statOf, uptimeTicks } from './proc-files.ts';
+import { uptimeTicks } from './proc-files.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 import { WrittenBytes } from './written-bytes.ts';
 
 /** A few synced writes fit between two readings. */
@@ -63,7 +64,7 @@ export class DiskMeter {
   }
 
   #add(member: string, pid: number): void {
-    const stat = statOf(pid);
+    const stat = readProcessStat(pid);
     const bytes = new WrittenBytes(pid);
     if (stat === undefined || bytes.read() === undefined) return;
     this.#processes.set(pid, { member, parent: stat.parent, bytes });
@@ -78,7 +79,7 @@ export class DiskMeter {
       if (bytes.read() === undefined) {
         this.#processes.delete(pid);
         // The kernel adds the bytes of a process that has ended to those of its parent.
-        this.#shift(member, this.#processes.has(parent) && statOf(parent)?.isZombie === false ? 0 : bytes.total);
+        this.#shift(member, this.#processes.has(parent) && readProcessStat(parent)?.isZombie === false ? 0 : bytes.total);
       } else if (bytes.hasExcess) {
         dropCachedFiles(pid);
         this.#alertUntilMs = this.#clock.now() + ALERT_MS;

@@ -2,16 +2,9 @@
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
-import {
-  fileLimitOf,
-  memoryOf,
-  numbersIn,
-  openFilesOf,
-  type ProcessStat,
-  statOf,
-  type ThreadTimes,
-  threadTimesOf,
-} from './proc-files.ts';
+import { memoryOf, numbersIn, openFilesOf, type ThreadTimes, threadTimesOf } from './proc-files.ts';
+import { openFilesLimit } from '../../../runtime/open-files.ts';
+import { type ProcessStat, readProcessStat } from '../../../runtime/process-stat.ts';
 import { WrittenBytes } from './written-bytes.ts';
 
 interface ProcessReading {
@@ -35,7 +28,7 @@ export class FamilyUsage {
   read(pids: readonly number[]): Usage | undefined {
     const now = new Map<number, ProcessReading>();
     for (const pid of pids) {
-      const stat = statOf(pid);
+      const stat = readProcessStat(pid);
       if (stat !== undefined) now.set(pid, readProcess(pid, stat, this.#last.get(pid)));
     }
     this.#count(now);
@@ -115,5 +108,5 @@ function readProcess(pid: number, stat: ProcessStat, last: ProcessReading | unde
   const writes = last?.writes ?? new WrittenBytes(pid);
   const counters = writes.read();
   const disk = counters === undefined ? last?.disk : { read: counters.read, written: writes.total };
-  return { stat, times, disk, writes, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
+  return { stat, times, disk, writes, fileLimit: last === undefined ? openFilesLimit(pid) : last.fileLimit };
 }

@@ -1,26 +1,8 @@
 // Reads the files of /proc that say what a process uses. See proc(5).
 
-import { closeSync, constants, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
-
-/** Clock ticks per second in /proc. Linux uses 100 on every architecture that Node runs on. */
-const TICKS = 100;
-
-/** Shared read buffer. It is large enough for every file read here, including /proc/stat of 256 cores. */
-const buffer = Buffer.allocUnsafe(32_768);
-
-/** Reads a file of /proc. Returns undefined if the process is gone, or the file belongs to another user. */
-function read(path: string): string | undefined {
-  let file: number | undefined;
-  try {
-    file = openSync(path, 'r');
-    return buffer.toString('latin1', 0, readSync(file, buffer));
-  } catch {
-    return undefined;
-  } finally {
-    if (file !== undefined) closeSync(file);
-  }
-}
+import { readProcFile, TICKS_PER_SECOND } from '../../../runtime/process-stat.ts';
 
 /** Returns the numeric entries of a folder, such as the process ids in /proc. Undefined if it cannot be read. */
 export function numbersIn(folder: string): number[] | undefined {
@@ -31,37 +13,9 @@ export function numbersIn(folder: string): number[] | undefined {
   }
 }
 
-export interface ProcessStat {
-  readonly isZombie: boolean;
-  readonly parent: number;
-  readonly group: number;
-  readonly startedTicks: number;
-  readonly threads: number;
-  readonly seconds: number;
-  /** CPU time of the children that the process has waited for. */
-  readonly childSeconds: number;
-}
-
-export function statOf(pid: number): ProcessStat | undefined {
-  const text = read(`/proc/${pid}/stat`);
-  if (!text) return undefined;
-  // The second field, the program's name in parentheses, may hold anything.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ', 20);
-  const field = (number: number) => Number(fields[number - 3]);
-  return {
-    isZombie: fields[0] === 'Z',
-    parent: field(4),
-    group: field(5),
-    seconds: (field(14) + field(15)) / TICKS,
-    childSeconds: (field(16) + field(17)) / TICKS,
-    threads: field(20),
-    startedTicks: field(22),
-  };
-}
-
 /** Resident bytes. `shared` are mapped files and shared memory. */
 export function memoryOf(pid: number): { readonly own: number; readonly shared: number } | undefined {
-  const text = read(`/proc/${pid}/status`) ?? '';
+  const text = readProcFile(`/proc/${pid}/status`) ?? '';
   const all = /^VmRSS:\s*(\d+)/m.exec(text)?.[1];
   if (all === undefined) return undefined;
   const own = Number(/^RssAnon:\s*(\d+)/m.exec(text)?.[1] ?? all);
@@ -81,7 +35,7 @@ export interface DiskBytes {
 
 /** Returns the bytes that a process read and wrote, including the children that it has waited for. */
 export function diskOf(pid: number): DiskBytes | undefined {
-  const text = read(`/proc/${pid}/io`) ?? '';
+  const text = readProcFile(`/proc/${pid}/io`) ?? '';
   const fields = /^wchar: (\d+)\n.*\nsyscw: (\d+)\nread_bytes: (\d+)\nwrite_bytes: (\d+)\ncancelled_write_bytes: (\d+)/m.exec(
     text,
   );
@@ -95,7 +49,7 @@ export function listWrittenFiles(pid: number): { readonly path: string; readonly
   return (numbersIn(`/proc/${pid}/fd`) ?? []).flatMap((file) => {
     const path = `/proc/${pid}/fd/${file}`;
     if (attempt(() => statSync(path).isFile()) !== true) return [];
-    const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(read(`/proc/${pid}/fdinfo/${file}`) ?? '')?.[1] ?? '0', 8);
+    const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(readProcFile(`/proc/${pid}/fdinfo/${file}`) ?? '')?.[1] ?? '0', 8);
     return (flags & (constants.O_WRONLY | constants.O_RDWR)) === 0 ? [] : { path, flags };
   });
 }
@@ -112,7 +66,7 @@ export function writesWithoutCalls(pid: number): boolean {
 
 /** Returns the time since the machine's start, in the unit of `startedTicks`. */
 export function uptimeTicks(): number {
-  return Math.round(Number.parseFloat(read('/proc/uptime') ?? '') * TICKS);
+  return Math.round(Number.parseFloat(readProcFile('/proc/uptime') ?? '') * TICKS_PER_SECOND);
 }
 
 export function openFilesOf(pid: number): number | undefined {
@@ -124,13 +78,9 @@ export function openFilesOf(pid: number): number | undefined {
   }
 }
 
-export function fileLimitOf(pid: number): number | undefined {
-  return Number(/^Max open files\s+(\d+)/m.exec(read(`/proc/${pid}/limits`) ?? '')?.[1]) || undefined;
-}
-
 /** Whether the process runs in this container. Engines name a container's control group after its id. */
 export function isInContainer(pid: number, id: string): boolean {
-  return read(`/proc/${pid}/cgroup`)?.includes(id) === true;
+  return readProcFile(`/proc/${pid}/cgroup`)?.includes(id) === true;
 }
 
 export interface ThreadTimes {
@@ -140,19 +90,22 @@ export interface ThreadTimes {
 }
 
 export function threadTimesOf(pid: number, thread: number): ThreadTimes | undefined {
-  const [ran, waited] = read(`/proc/${pid}/task/${thread}/schedstat`)?.split(' ') ?? [];
+  const [ran, waited] = readProcFile(`/proc/${pid}/task/${thread}/schedstat`)?.split(' ') ?? [];
   return waited === undefined ? undefined : { seconds: Number(ran) / 1e9, waitSeconds: Number(waited) / 1e9 };
 }
 
 /** Linux keeps the first 15 characters of a thread's name. */
 export function readThreadName(pid: number, thread: number): string {
-  return read(`/proc/${pid}/task/${thread}/comm`)?.trim() ?? '';
+  return readProcFile(`/proc/${pid}/task/${thread}/comm`)?.trim() ?? '';
 }
 
 /** Returns the busy CPU time of the whole machine, including steal time (time that the hypervisor gave to other guests). */
 export function machineTimes(): { readonly cores: number; readonly busySeconds: number } | undefined {
-  const lines = read('/proc/stat')?.match(/^cpu.*/gm);
+  const lines = readProcFile('/proc/stat')?.match(/^cpu.*/gm);
   if (!lines) return undefined;
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0, stolen = 0] = lines[0].split(/ +/).slice(1).map(Number);
-  return { cores: Math.max(1, lines.length - 1), busySeconds: (user + nice + system + irq + softIrq + stolen) / TICKS };
+  return {
+    cores: Math.max(1, lines.length - 1),
+    busySeconds: (user + nice + system + irq + softIrq + stolen) / TICKS_PER_SECOND,
+  };
 }

@@ -1,7 +1,8 @@
 // Finds the processes of each member, once a second. It looks only at processes that are new.
 
 import { carries, type Family } from '../../systems/members/process-family.ts';
-import { numbersIn, statOf } from './proc-files.ts';
+import { numbersIn } from './proc-files.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 
 export class ProcessOwners {
   /** The member of each process id. Null for a process that belongs to no member. */
@@ -31,7 +32,7 @@ export class ProcessOwners {
 }
 
 function examine(pid: number, families: ReadonlyMap<string, Family>, ownerOf: (pid: number) => string | null): string | null {
-  const stat = statOf(pid);
+  const stat = readProcessStat(pid);
   if (stat === undefined) return null;
   for (const [member, { root }] of families) if (pid === root || stat.group === root) return member;
   const inherited = ownerOf(stat.parent);
@@ -39,7 +40,8 @@ function examine(pid: number, families: ReadonlyMap<string, Family>, ownerOf: (p
   // not orphans.
   if (inherited !== null || stat.parent === process.pid || !isAncestor(stat.parent)) return inherited;
   for (const [member, { root = 0, mark }] of families)
-    if (mark !== undefined && stat.startedTicks >= (statOf(root)?.startedTicks ?? 0) && carries(pid, mark)) return member;
+    if (mark !== undefined && stat.startedTicks >= (readProcessStat(root)?.startedTicks ?? 0) && carries(pid, mark))
+      return member;
   return null;
 }
 
@@ -52,7 +54,7 @@ let ancestors: Set<number> | undefined;
 function isAncestor(pid: number): boolean {
   if (ancestors === undefined) {
     ancestors = new Set([1]);
-    for (let each = process.ppid; each > 1; each = statOf(each)?.parent ?? 0) ancestors.add(each);
+    for (let each = process.ppid; each > 1; each = readProcessStat(each)?.parent ?? 0) ancestors.add(each);
   }
   return ancestors.has(pid);
 }

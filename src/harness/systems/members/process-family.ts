@@ -4,14 +4,8 @@
 import { readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import {
-  findTrees,
-  freezeProcesses,
-  killProcesses,
-  statOf,
-  stopProcesses,
-  type TreeProcess,
-} from '../../../runtime/process-tree.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
+import { findTrees, freezeProcesses, killProcesses, stopProcesses, type TreeProcess } from '../../../runtime/process-tree.ts';
 import { listProcesses } from '../../../runtime/program.ts';
 import { findByEnvironment } from './ps.ts';
 
@@ -100,12 +94,10 @@ export function carries(pid: number, mark: string): boolean {
 
 /** Whether `environment` is the process's complete environment. During execve(2), Linux shows only a part of it, or nothing. */
 function isWhole(environment: string, pid: number): boolean {
-  const stat = statOf(pid);
-  const field = (number: number) => Number(stat[number - 3]);
-  const [memoryBytes, codeStart, environmentBytes] = [field(23), field(26), field(51) - field(50)];
+  const stat = readProcessStat(pid);
   // Kernel threads and zombies have no memory.
-  if (memoryBytes === 0) return true;
+  if (stat === undefined || stat.virtualBytes === 0) return true;
   // During execve(2), the kernel sets the code address only after the environment.
-  if (environment === '' && codeStart === 0) return false;
-  return environment.length >= environmentBytes;
+  if (environment === '' && stat.codeStart === 0) return false;
+  return environment.length >= stat.environmentBytes;
 }

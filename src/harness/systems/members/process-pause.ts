@@ -1,10 +1,9 @@
 // Pauses processes with SIGSTOP, and makes sure that they are resumed if the harness dies. A stopped process cannot notice that
 // its parent has exited.
 
-import { readFileSync } from 'node:fs';
-import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning } from '../../../runtime/process-identity.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 import { startProgram } from '../../../runtime/program.ts';
 import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
@@ -64,9 +63,7 @@ export function isStopped(pid: number): boolean {
 
 function stateOf(pid: number): string | undefined {
   if (process.platform !== 'linux') return listWithPs().find((each) => each.pid === pid)?.state;
-  const line = attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  // The second field, the program's name in parentheses, may hold anything.
-  return line?.[line.lastIndexOf(')') + 2];
+  return readProcessStat(pid)?.state;
 }
 
 async function until(clock: Clock, holds: () => boolean, otherwise: string): Promise<void> {

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
+import { readProcessStat } from '../../../runtime/process-stat.ts';
 import { socketsOf, tableOf } from '../sockets/socket-reader.ts';
 import { type IpSocket, ipSockets } from '../sockets/socket-tables.ts';
 import type { Lineage } from './process-roles.ts';
@@ -79,7 +80,7 @@ function readProcessFile(pid: number, name: string): string {
 
 export function readLineage(pid: number): Lineage {
   if (!(pid > 1) || pid === process.pid) return [];
-  return [pid, ...readLineage(Number(/.*\) \S (\d+)/s.exec(readProcessFile(pid, 'stat'))?.[1]))];
+  return [pid, ...readLineage(readProcessStat(pid)?.parent ?? 0)];
 }
 
 export function readProgramName(pid: number): string {

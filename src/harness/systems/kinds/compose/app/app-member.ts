@@ -1,6 +1,6 @@
 // The member of a compose project that is a process on this machine.
 
-import { readCpuTicks } from '../../../../../runtime/process-tree.ts';
+import { readProcessStat, TICKS_PER_SECOND } from '../../../../../runtime/process-stat.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { poll } from '../../../../../runtime/wait.ts';
 import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
@@ -233,7 +233,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   #hasWaitedForPort(): boolean {
     const atMs = this.clock.now();
     const pids = [...this.#running].flatMap(({ family }) => (family === undefined ? [] : membersOfFamily(family)));
-    const ticks = sum(pids, readCpuTicks);
+    const ticks = Math.round(sum(pids, (pid) => readProcessStat(pid)?.seconds ?? 0) * TICKS_PER_SECOND);
     if (this.#lastWork === undefined || Math.abs(ticks - this.#lastWork.ticks) >= IDLE_TICKS) this.#lastWork = { atMs, ticks };
     this.#listensSinceMs ??= atMs;
     return atMs - this.#listensSinceMs >= HIGH_PORT_AFTER_MS.busy || atMs - this.#lastWork.atMs >= HIGH_PORT_AFTER_MS.idle;
