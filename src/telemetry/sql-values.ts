@@ -26,23 +26,41 @@ interface SqlPatterns {
   readonly masked: RegExp;
 }
 
-function compilePatterns({ isMysql, hasBackslashEscapes }: SqlDialect): SqlPatterns {
+/** Returns the patterns of a dialect's strings, and of its comments to the end of a line. */
+function listTextPatterns({ isMysql, hasBackslashEscapes }: SqlDialect): string[] {
   const text = hasBackslashEscapes ? escaped : quoted;
-  const own = isMysql
-    ? [String.raw`(?:#|--(?!\S))[^\n]*`, text('"')]
-    : [String.raw`--[^\r\n]*`, `[eE]${escaped("'")}`, DOLLAR_QUOTED];
+  if (isMysql) return [text("'"), String.raw`(?:#|--(?!\S))[^\n]*`, text('"')];
+  return [text("'"), String.raw`--[^\r\n]*`, `[eE]${escaped("'")}`, DOLLAR_QUOTED];
+}
+
+/** Returns `compile` with a cache. */
+function cacheByDialect<Compiled>(compile: (dialect: SqlDialect) => Compiled): (dialect: SqlDialect) => Compiled {
+  const cache: Compiled[] = [];
+  return (dialect) => (cache[2 * Number(dialect.isMysql) + Number(dialect.hasBackslashEscapes)] ??= compile(dialect));
+}
+
+/**
+ * Returns, for each dialect, a global pattern that matches `wanted`, and also every string, quoted name and comment. A caller that
+ * ignores those matches finds `wanted` only in the code of a statement.
+ */
+export function compileSqlSearch(...wanted: readonly string[]): (dialect: SqlDialect) => RegExp {
+  const others = [quoted('"'), quoted('`'), String.raw`/\*.*?(?:\*/|$)`, ...wanted];
+  return cacheByDialect((dialect) => new RegExp([...listTextPatterns(dialect), ...others].join('|'), 'gis'));
+}
+
+function compilePatterns(dialect: SqlDialect): SqlPatterns {
+  const { isMysql } = dialect;
   const word = String.raw`(?![eE]'|${BOOLEAN}|${UUID})[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*`;
   const kept = [String.raw`[ \n,()*=<>]|\.(?!\d)`, quoted('`'), ...(isMysql ? [] : [quoted('"')]), word];
-  const masked = [String.raw`/\*`, text("'"), ...own, PLACEHOLDER, UUID, NUMBER, BOOLEAN];
+  const masked = [String.raw`/\*`, ...listTextPatterns(dialect), PLACEHOLDER, UUID, NUMBER, BOOLEAN];
   return { kept: new RegExp(`(?:${kept.join('|')})*`, 'y'), masked: new RegExp(masked.join('|'), 'ys') };
 }
 
-const patternsByDialect: SqlPatterns[] = [];
+const findPatterns = cacheByDialect(compilePatterns);
 
 /** Replaces each literal and placeholder with '?', and each comment with a space. */
 export function maskSqlValues(text: string, dialect: SqlDialect): string {
-  const { isMysql, hasBackslashEscapes } = dialect;
-  const { kept, masked } = (patternsByDialect[2 * Number(isMysql) + Number(hasBackslashEscapes)] ??= compilePatterns(dialect));
+  const { kept, masked } = findPatterns(dialect);
   let result = '';
   let copied = 0;
   for (kept.lastIndex = 0; kept.test(text) && kept.lastIndex < text.length;) {
@@ -50,7 +68,7 @@ export function maskSqlValues(text: string, dialect: SqlDialect): string {
     if (!masked.test(text)) continue;
     const first = text[start];
     result += text.slice(copied, start) + (first === '/' || first === '-' || first === '#' ? ' ' : '?');
-    copied = kept.lastIndex = first === '/' ? findCommentEnd(text, masked.lastIndex, !isMysql) : masked.lastIndex;
+    copied = kept.lastIndex = first === '/' ? findCommentEnd(text, masked.lastIndex, !dialect.isMysql) : masked.lastIndex;
   }
   return result + text.slice(copied);
 }

@@ -13,6 +13,7 @@ test.each([
   ['SELECT a FROM t LIMIT 18446744073709551615', [], NO_LIMIT],
   ["SELECT a FROM t WHERE b = 'limit 99?' /* limit 98 */ AND c = ? LIMIT ?, ?", [1, 2, 3], 3],
   ['SELECT a FROM t WHERE b = $1 LIMIT $3 OFFSET $2', [1, 2, null], NO_LIMIT],
+  ['SELECT $$ limit 99 $$, "limit 98" FROM t LIMIT 3 -- limit 97', [], 3],
   ['SELECT a FROM t LIMIT $1', [Number.NaN], undefined],
 ])('the limit of %s with %j is %s', (text, values, limit) =>
   expect(readSqlLimit(text, { isMysql: false }, (at) => values[at])).toBe(limit),

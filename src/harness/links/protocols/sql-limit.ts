@@ -1,6 +1,6 @@
 // Reads the number of rows that a statement asks for, from its text or from a parameter.
 
-import type { SqlDialect } from '../../../telemetry/sql-values.ts';
+import { compileSqlSearch, type SqlDialect } from '../../../telemetry/sql-values.ts';
 
 /** Stands for LIMIT NULL, LIMIT ALL and SQLite's negative limits. Infinity would not survive JSON. */
 export const NO_LIMIT: number = Number.MAX_SAFE_INTEGER;
@@ -11,16 +11,13 @@ export type ReadParameter = (position: number) => number | null | undefined;
 const VALUE = String.raw`-?\d+|\?|\$\d+|null\b|all\b`;
 /** In MySQL and SQLite, an offset may come before the number. */
 const CLAUSE = String.raw`\b(?:limit|fetch\s+(?:first|next))\s+\(?(?:(?<offset>${VALUE})\s*,\s*)?(?<count>${VALUE})`;
-/** Strings, quoted names and comments match too, so that the words and question marks in them are passed over. */
-const OTHERS = String.raw`"[^"]*"|\x60[^\x60]*\x60|--[^\n]*|/\*.*?\*/|\?`;
-const TOKEN = new RegExp(`'[^']*'|${OTHERS}|${CLAUSE}`, 'gis');
-const TOKEN_WITH_ESCAPES = new RegExp(String.raw`'(?:[^'\\]|\\.)*'|${OTHERS}|${CLAUSE}`, 'gis');
+const findSearch = compileSqlSearch(String.raw`\?|${CLAUSE}`);
 
 /** Returns the highest of a statement's limits, those of its subqueries included. Undefined if none can be read. */
 export function readSqlLimit(text: string, dialect: SqlDialect, readParameter?: ReadParameter): number | undefined {
   let highest: number | undefined;
   let questionMarks = 0;
-  for (const { 0: token, groups = {} } of text.matchAll(dialect.hasBackslashEscapes ? TOKEN_WITH_ESCAPES : TOKEN)) {
+  for (const { 0: token, groups = {} } of text.matchAll(findSearch(dialect))) {
     const { offset, count } = groups;
     if (token === '?' || offset === '?') questionMarks++;
     if (count === undefined) continue;

@@ -1,9 +1,11 @@
 // SQLite takes a text in double quotes for a value if no column has that name. Source: "Quirks, Caveats, and Gotchas In SQLite".
 
+import { compileSqlSearch } from '../../../telemetry/sql-values.ts';
+import { SQLITE_DIALECT } from './schema-copy.ts';
 import type { StatementText } from './statement-log.ts';
 
-/** Also matches strings and comments, so that the quotes in them are passed over. */
-const TOKEN = /'[^']*'?|--[^\n]*|\/\*.*?(?:\*\/|$)|(?:"[^"]*"?)+/gs;
+/** Matches strings, quoted names and comments. */
+const TOKEN = compileSqlSearch()(SQLITE_DIALECT);
 /** Only a name can follow these. */
 const BEFORE_NAME = /(?:\.|\b(?:as|from|join|into|update|table|index|view|on|exists|savepoint|release|to|with|recursive)\s)\s*$/i;
 const LOOK_BEHIND = 24;
