@@ -77,7 +77,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     exclude: [
       // These files start programs, or copy and remove files.
       'gate/lists/accepted{,.test}.ts',
-      'gate/subjects/scenarios/{explain-slower,scenario-process,scenario-program,scenario-sides,scenario-sides.test,side-launcher}.ts',
+      'gate/subjects/scenarios/{explain-slower,scenario-process,scenario-sides,scenario-sides.test,side-launcher}.ts',
       // This file serves a port.
       'gate/subjects/scenarios/figures/call-counter.ts',
     ],

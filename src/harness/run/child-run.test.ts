@@ -26,8 +26,8 @@ function commandFor(source: string): string[] {
 
 function serving(work: string): string[] {
   return commandFor(`import { writeFileSync } from 'node:fs';
-    import { serveOrder } from ${JSON.stringify(join(import.meta.dirname, 'serve-order.ts'))};
-    await serveOrder(async (order, signal) => { ${work} });`);
+    import { listenForInterruption, serveOrder } from ${JSON.stringify(join(import.meta.dirname, 'serve-order.ts'))};
+    await serveOrder(async (order) => { const signal = listenForInterruption(); ${work} });`);
 }
 
 /** Resolves when the child has sent its first message. */

@@ -1,5 +1,5 @@
 // Runs a scenario in a child process. The child can enter its own namespaces, and shares no event loop, timers or modules with
-// the parent. serve-order.ts is the child's side.
+// the parent. serve-order.ts is the child's side, and child-order.ts lists what the child can do.
 //
 // The child's input (the order) and its result are passed as files in a temporary folder, because an IPC channel would close when
 // the child re-executes itself to enter namespaces. Output goes to a file too, because a program that the scenario starts could
@@ -33,7 +33,7 @@ export interface ChildRunOptions<Result> {
   /** Gets the temporary folder. Default: the machine's. */
   readonly parentFolder?: string;
   /**
-   * The child's input: plain data, which it reads with `receiveOrder` or `serveOrder`. If set, the path of the temporary folder
+   * The child's input: plain data, which it reads with `serveOrder`. If set, the path of the temporary folder
    * is added to `command` as the last argument.
    */
   readonly order?: object;

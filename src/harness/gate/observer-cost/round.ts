@@ -3,15 +3,16 @@
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { sourcePath, sourceUrl } from '../../../runtime/package-files.ts';
+import { sourceUrl } from '../../../runtime/package-files.ts';
 import { Random } from '../../../runtime/random.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { CHILD_PROGRAM, type PassMessage, type PassOrder } from '../../run/child-order.ts';
 import { type ChildRun, startChildRun } from '../../run/child-run.ts';
 import type { TraceOptions } from '../../run/run-options.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { type Period, takeTurns, TURN_MS } from './turns.ts';
-import type { VariantMessage, VariantOrder } from './variant-process.ts';
 
 export interface RoundOptions {
   readonly seed: number;
@@ -36,8 +37,9 @@ export interface VariantRun {
  */
 export async function runRound(ways: readonly (TraceOptions | undefined)[], options: RoundOptions): Promise<VariantRun[]> {
   const { seed, clock, signal } = options;
-  const times = { warmUpMs: options.warmUpMs * ways.length, measuredMs: options.measuredMs * ways.length };
-  const variants = ways.map((traces) => new Variant({ seed, traces, ...times }, ways.length));
+  // A variant's own clock also runs while it is frozen.
+  const scenario = createScenario(options.warmUpMs * ways.length, options.measuredMs * ways.length);
+  const variants = ways.map((traces) => new Variant({ kind: 'pass', scenario, options: { seed, traces } }, ways.length));
   const haveReached = (stage: number): boolean =>
     signal.aborted || variants.some(({ failure }) => failure !== undefined) || variants.every((each) => each.stage >= stage);
   const waitFor = (stage: number): Promise<unknown> => poll(clock, { intervalMs: TURN_MS }, () => haveReached(stage));
@@ -60,10 +62,20 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
   }
 }
 
+function createScenario(warmUpMs: number, measuredMs: number): Scenario {
+  const duration = `${warmUpMs + measuredMs}ms` as const;
+  return {
+    name: 'observer-cost',
+    description: 'As many registers as 16 users in a closed loop can read and write.',
+    warmup: `${warmUpMs}ms`,
+    warmupLimit: 0,
+    loads: { registers: { executor: 'constant-vus', vus: 16, duration, workload: { kind: 'registers', keys: 100 } } },
+  };
+}
+
 const STAGE = { starting: 0, ready: 1, loading: 2, checking: 3, done: 4 };
 
 const PRELOAD = sourceUrl('harness/gate/observer-cost/slow-timers.ts');
-const PROGRAM = sourcePath('harness/gate/observer-cost/variant-process.ts');
 
 /** Follows the child process of one variant through its stages. */
 class Variant {
@@ -74,10 +86,10 @@ class Variant {
   readonly #interruption = new AbortController();
   readonly #ended: Promise<unknown>;
 
-  constructor(order: VariantOrder, variants: number) {
+  constructor(order: PassOrder, variants: number) {
     const preload = `--import=${PRELOAD.href}?variants=${variants}`;
     this.run = startChildRun({
-      command: [process.execPath, PROGRAM],
+      command: [process.execPath, CHILD_PROGRAM],
       order,
       env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}` },
       stdout: 'ignore',
@@ -85,12 +97,12 @@ class Variant {
       // Ctrl-C must reach only this process, which resumes the frozen variants before it ends them.
       detached: true,
       signal: this.#interruption.signal,
-      onMessage: (message) => this.#onMessage(message as VariantMessage),
+      onMessage: (message) => this.#onMessage(message as PassMessage),
     });
     this.#ended = this.run.outcome.then(
       ({ result, problem }) => {
         this.result = result;
-        this.failure = problem;
+        this.failure = result?.status === 'complete' ? undefined : (problem ?? result.statusReason ?? result.status);
         this.stage = STAGE.done;
       },
       (error: unknown) => (this.failure = errorMessage(error)),
@@ -106,7 +118,7 @@ class Variant {
     await this.#ended;
   }
 
-  #onMessage(message: VariantMessage): void {
+  #onMessage(message: PassMessage): void {
     if (message.type === 'ready') this.stage = STAGE.ready;
     else if (message.stage === 'loading') this.stage = STAGE.loading;
     else if (this.stage === STAGE.loading) this.stage = STAGE.checking;

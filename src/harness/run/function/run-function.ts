@@ -11,12 +11,11 @@ import { known } from '../../../runtime/assert.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import type { Duration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { sourcePath } from '../../../runtime/package-files.ts';
 import { readRun } from '../../result/storage/files.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
+import { CHILD_PROGRAM, RESULT_COPY, type RunOrder } from '../child-order.ts';
 import { startChildRun } from '../child-run.ts';
 import type { Scenario, System } from '../../scenario/scenario.ts';
-import { RESULT_COPY, type RunOrder } from './run-order.ts';
 
 export type { Run, ScenarioResult };
 
@@ -94,6 +93,7 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
   const { signal, env, results = 'results', seed, duration, warmup, system } = options;
   signal?.throwIfAborted();
   const order: RunOrder = {
+    kind: 'run',
     scenario: scenario instanceof URL ? fileURLToPath(scenario) : scenario,
     seed,
     duration,
@@ -102,9 +102,8 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
     results: resolve(results),
   };
   refuseCode(order);
-  const program = sourcePath('harness/run/function/run-program.ts');
   const child = await startChildRun({
-    command: [process.execPath, program],
+    command: [process.execPath, CHILD_PROGRAM],
     order,
     readResult: readCopy,
     env: { NO_COLOR: '1', GITHUB_STEP_SUMMARY: '', ...env },
@@ -116,7 +115,9 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
   const exitCode = child.end.code ?? EXIT.error;
   if (child.problem !== undefined) {
     signal?.throwIfAborted();
-    throw new RunError(output.replaceAll(/^windtunnel: /gm, '').trim() || child.problem, exitCode);
+    // The warnings that the child has printed may explain its error.
+    const warnings = output.replaceAll(/^windtunnel: /gm, '');
+    throw new RunError(`${warnings}${child.problem}`.trim(), exitCode);
   }
   return {
     passed: exitCode === EXIT.passed,
