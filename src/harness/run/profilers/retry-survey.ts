@@ -1,5 +1,5 @@
-// Repeats a survey that failed with profilers on a system without them, so that a service is not blamed for a profiler. A survey
-// that failed at the overlay of the project is repeated on a copy.
+// Chooses the attempt at a survey that counts. A survey that failed with profilers is repeated without them, and one that failed at
+// the overlay of the project is repeated on a copy.
 
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,30 +7,20 @@ import { isDeepStrictEqual } from 'node:util';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { printNoteOnce } from '../../../runtime/printed-notes.ts';
-import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
 import type { SurveyResult } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { toErrorCode } from '../../result/survey-failures.ts';
 import { LaunchError } from '../../systems/running-system.ts';
-import type { Obstacle } from '../../systems/sandbox/obstacles.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
-import { hasProfilers, type StartedSystem } from '../started-system.ts';
 import { describeMissingUrls, describeTotalFailure, NOT_FOUND } from '../survey-notes.ts';
-import type { ProfilerGuard } from './profiler-guard.ts';
+import { type Attempt, retryWithoutProfilers } from './retry-without-profilers.ts';
 import { OutsideNeededError } from '../outside/confine.ts';
 
 type SurveyOptions = RunScenarioOptions & { readonly onSurvey: (survey: SurveyResult) => void };
 
 interface Surveyed {
   readonly result: ScenarioResult;
-}
-
-interface Attempt<Outcome> {
-  readonly outcome: PromiseSettledResult<Outcome>;
-  readonly deaths: readonly Death[];
-  readonly hadProfilers: boolean;
-  readonly obstacle: Obstacle | undefined;
 }
 
 /** Lists the failures that cause a retry. Equal failures of two attempts have equal texts. */
@@ -72,25 +62,41 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
 ): Promise<Outcome> {
   const { profilerGuard: guard, signal, onNote = printNoteOnce } = options;
   if (guard === undefined) return survey(options);
-  const first = await attempt(guard, options, survey);
-  const causes = listRetryCauses(first);
-  if (causes.length === 0 || signal.aborted) return unwrap(first);
   const folder = join(options.folder, name);
-  if (first.obstacle?.yieldsToCopy === true) {
-    guard.deaths.splice(guard.deaths.length - first.deaths.length);
-    await discardFolder(folder);
-    return surveyWithRetry(name, { ...options, startedSystem: undefined }, survey);
-  }
-  const isRepeated = first.hadProfilers && first.obstacle === undefined && !lacksOnlyRoutes(first);
-  noteMistake(first, isRepeated, options);
-  if (!isRepeated) return unwrap(first);
-
-  const [cause] = causes;
   const firstFolder = `${folder}.with-profilers`;
-  onNote(`${cause}, so the survey is repeated without profilers`);
-  await rename(folder, firstFolder);
-  guard.refusal = `with profilers, ${cause}, so the survey was repeated without them. Set WINDTUNNEL_PROFILES=off to skip the first attempt`;
-  const second = await attempt(guard, { ...options, startedSystem: undefined, onSurvey: () => {} }, survey);
+  const fresh = { ...options, startedSystem: undefined };
+  const { first, second } = await retryWithoutProfilers({
+    run(onStart) {
+      if (options.startedSystem !== undefined) onStart(options.startedSystem);
+      return survey({ ...options, onStart });
+    },
+    check({ outcome, deaths }) {
+      if (outcome.status === 'rejected' && outcome.reason instanceof OutsideNeededError) throw outcome.reason;
+      guard.deaths.push(...deaths);
+      guard.throwIfHidden();
+    },
+    findCause: (attempt) =>
+      attempt.obstacle !== undefined || lacksOnlyRoutes(attempt) ? undefined : listRetryCauses(attempt)[0],
+    async beforeRetry(cause, attempt) {
+      noteMistake(attempt, true, options);
+      onNote(`${cause}, so the survey is repeated without profilers`);
+      await rename(folder, firstFolder);
+      guard.refusal = `with profilers, ${cause}, so the survey was repeated without them. Set WINDTUNNEL_PROFILES=off to skip the first attempt`;
+    },
+    runWithoutProfilers: (onStart) => survey({ ...fresh, onSurvey: () => {}, onStart }),
+    signal,
+  });
+  const causes = listRetryCauses(first);
+  if (second === undefined) {
+    if (causes.length === 0 || signal.aborted) return unwrap(first);
+    if (first.obstacle?.yieldsToCopy === true) {
+      guard.deaths.splice(guard.deaths.length - first.deaths.length);
+      await discardFolder(folder);
+      return surveyWithRetry(name, fresh, survey);
+    }
+    noteMistake(first, false, options);
+    return unwrap(first);
+  }
   if (signal.aborted || isDeepStrictEqual(new Set(causes), new Set(listRetryCauses(second)))) {
     // The profilers made no difference, and only the first attempt has profiles.
     guard.refusal = undefined;
@@ -110,21 +116,6 @@ function noteMistake({ outcome }: Attempt<Surveyed>, isRepeated: boolean, { onNo
   const startsAgain = isRepeated || result.configuration['passes'] === 'both';
   const note = describeTotalFailure(result) ?? describeMissingUrls(result);
   if (startsAgain && note !== undefined) onNote(note);
-}
-
-/** @throws HiddenSettingError, OutsideNeededError */
-async function attempt<Outcome>(
-  guard: ProfilerGuard,
-  options: SurveyOptions,
-  survey: (options: SurveyOptions) => Promise<Outcome>,
-): Promise<Attempt<Outcome>> {
-  let started: StartedSystem | undefined = options.startedSystem;
-  const [outcome] = await Promise.allSettled([survey({ ...options, onStart: (each) => (started = each) })]);
-  if (outcome.status === 'rejected' && outcome.reason instanceof OutsideNeededError) throw outcome.reason;
-  const deaths = findDeaths(started?.system.events ?? []);
-  guard.deaths.push(...deaths);
-  guard.throwIfHidden();
-  return { outcome, deaths, hadProfilers: hasProfilers(started), obstacle: started?.system.obstacle };
 }
 
 /** An error, such as that of `setup`, may only be the consequence of a death, so it names the deaths too. */

@@ -3,10 +3,11 @@
 
 import { EXIT, ExpectedError } from '../../../runtime/exit-code.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
-import { type Death, describeDeaths, findDeaths } from '../../faults/members/member-failures.ts';
+import { type Death, describeDeaths } from '../../faults/members/member-failures.ts';
 import { MAY_NOT_NEED_SERVER, ONLY_WITH_PROFILERS } from '../pass-failures.ts';
-import { hasProfilers, type StartedSystem } from '../started-system.ts';
+import type { StartedSystem } from '../started-system.ts';
 import { OutsideNeededError } from '../outside/confine.ts';
+import { type Attempt, retryWithoutProfilers } from './retry-without-profilers.ts';
 
 const MAX_QUOTED_LINES = 10;
 
@@ -44,25 +45,30 @@ export class TrialDeathError extends ExpectedError {
 export async function runTrialWithRetry<Outcome>(trial: RetriedTrial<Outcome>): Promise<Outcome> {
   const { keepsSystemIn, run, hasFailed, say } = trial;
   await using kept = createCleanup();
-  let started: StartedSystem | undefined;
-  const [outcome] = await Promise.allSettled([
-    run({ keepsSystemIn: keepsSystemIn && kept, onStart: (each) => (started = each) }),
-  ]);
-  const error: unknown = outcome.status === 'rejected' ? outcome.reason : undefined;
+  const { first, second } = await retryWithoutProfilers({
+    run: (onStart) => run({ keepsSystemIn: keepsSystemIn && kept, onStart }),
+    check: throwIfCutShort,
+    findCause: ({ deaths, outcome }) => deaths[0]?.reason ?? (hasFailed(outcome) ? 'some operations failed' : undefined),
+    async beforeRetry(cause) {
+      say(`${cause}, so the operations are tried again without profilers`);
+      await kept.disposeAsync();
+    },
+    runWithoutProfilers: (onStart) => run({ keepsSystemIn: undefined, onStart }),
+  });
+  const { outcome, deaths } = second ?? first;
+  if (deaths.length > 0)
+    throw new TrialDeathError(deaths, 'Repair the service, or leave out the operation that ends it with --exclude');
+  if (outcome.status === 'rejected') throw outcome.reason;
+  if (first.deaths.length > 0) throw new TrialDeathError(first.deaths, ONLY_WITH_PROFILERS);
+  if (second === undefined) keepsSystemIn?.use(kept.move());
+  return outcome.value;
+}
+
+/** Throws if an interruption or a blocked connection has ended the trial, so that it says nothing about profilers. */
+function throwIfCutShort({ outcome }: Attempt<unknown>): void {
+  if (outcome.status === 'fulfilled') return;
+  const error: unknown = outcome.reason;
   if (error instanceof ExpectedError && error.exitCode === EXIT.interrupted) throw error;
   if (error instanceof OutsideNeededError && error.deaths.length === 0)
     throw error.doubtfulDeaths.length === 0 ? error : new TrialDeathError(error.doubtfulDeaths, MAY_NOT_NEED_SERVER);
-  const deaths = findDeaths(started?.system.events ?? []);
-  if (hasProfilers(started) && (deaths.length > 0 || hasFailed(outcome))) {
-    say(`${deaths[0]?.reason ?? 'some operations failed'}, so the operations are tried again without profilers`);
-    await kept.disposeAsync();
-    const plain = await runTrialWithRetry({ ...trial, keepsSystemIn: undefined });
-    if (deaths.length > 0) throw new TrialDeathError(deaths, ONLY_WITH_PROFILERS);
-    return plain;
-  }
-  if (deaths.length > 0)
-    throw new TrialDeathError(deaths, 'Repair the service, or leave out the operation that ends it with --exclude');
-  if (outcome.status === 'rejected') throw error;
-  keepsSystemIn?.use(kept.move());
-  return outcome.value;
 }

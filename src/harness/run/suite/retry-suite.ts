@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { findSuiteTimeout } from '../../survey/suite/suite-timeouts.ts';
 import { SUITE_LOG } from '../../systems/suite/test-suite.ts';
+import { type Attempt, retryWithoutProfilers } from '../profilers/retry-without-profilers.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { type PlayedSuite, playSuite } from './play-suite.ts';
 
@@ -17,17 +18,19 @@ export interface DecidingSuite extends PlayedSuite {
 
 /** Resolves with the first run, unless only the second passes. Rejects like `playSuite`. */
 export async function playWithRetry(scenario: ValidScenario, options: RunScenarioOptions): Promise<DecidingSuite> {
-  const first = { ...(await playSuite(scenario, { ...options, isSurveyed: true })), folder: scenario.name };
-  const isExplained = first.end.hasAskedForDocker || first.end.obstacle !== undefined;
-  const hasFailed = first.problems.some(({ kind }) => kind === 'failed') && !isExplained;
-  if (!hasFailed || first.profiled.length === 0 || options.signal.aborted) return first;
-  options.onNote?.('the tests have failed with profilers in the servers, so they run again without them');
-  const folder = join(RETRY_FOLDER, scenario.name);
+  const attempts = await retryWithoutProfilers({
+    run: (onStart) => playSuite(scenario, { ...options, isSurveyed: true, onStart }),
+    findCause,
+    beforeRetry: (cause) => options.onNote?.(`${cause}, so they run again without them`),
+    runWithoutProfilers: () => playSuite(scenario, { ...options, folder: join(options.folder, RETRY_FOLDER), isSurveyed: false }),
+    signal: options.signal,
+  });
+  if (attempts.first.outcome.status === 'rejected') throw attempts.first.outcome.reason;
+  const first = { ...attempts.first.outcome.value, folder: scenario.name };
   // The first run's table must not be lost to an interrupt, or to a system that does not start again.
-  const second = await playSuite(scenario, { ...options, folder: join(options.folder, RETRY_FOLDER), isSurveyed: false }).catch(
-    () => undefined,
-  );
-  if (second === undefined || options.signal.aborted) return first;
+  if (attempts.second?.outcome.status !== 'fulfilled' || options.signal.aborted) return first;
+  const second = attempts.second.outcome.value;
+  const folder = join(RETRY_FOLDER, scenario.name);
   if (second.problems.length > 0)
     return {
       ...first,
@@ -44,4 +47,11 @@ export async function playWithRetry(scenario: ValidScenario, options: RunScenari
         : `The first run failed ${timeout.evidence}. Raise that timeout, or set WINDTUNNEL_PROFILES=off.`,
   } as const;
   return { ...second, folder, deaths: [...first.deaths, ...second.deaths], problems: [problem] };
+}
+
+function findCause({ outcome }: Attempt<PlayedSuite>): string | undefined {
+  if (outcome.status === 'rejected') return undefined;
+  const { end, problems, profiled } = outcome.value;
+  if (profiled.length === 0 || end.hasAskedForDocker || end.obstacle !== undefined) return undefined;
+  return problems.some(({ kind }) => kind === 'failed') ? 'the tests have failed with profilers in the servers' : undefined;
 }
