@@ -72,7 +72,7 @@ describe('a validation', () => {
 
   test('is a table with its bounds', () => {
     const text = renderValidation(summary);
-    expect(text).toMatch(/^\| +\| benchmarks \| +slower \|/);
+    expect(text).toMatch(/^ +benchmarks +slower +faster +same +undecided /);
     expect(text).toContain('False alarms, either way: 0 of 81 (below 3.70% with 95% confidence) of benchmarks, 0 of 41');
     expect(text).toMatch(/swapped by chance in every round, 200 times: 0(\.\d+)?% of benchmarks, 0(\.\d+)?% of gates\.\n$/);
   });

@@ -3,7 +3,19 @@
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/layout/text.ts';
+import {
+  type Block,
+  drawing,
+  GAP,
+  paragraph,
+  type Row,
+  separate,
+  numberColumn,
+  textColumn,
+} from '../../report/text/layout/block.ts';
+import { fixedLines } from '../../report/text/layout/fit-screen.ts';
+import { renderForTerminal } from '../../report/text/layout/terminal-renderer.ts';
+import type { TextOptions } from '../../report/text/layout/text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/documents/hunt.ts';
@@ -54,92 +66,93 @@ export function reasonOf(hunt: Hunt, failure: HuntFailure): string {
   return tryNumbered(hunt, failure.smallest).findings.find(({ kind }) => kind === failure.kind)?.reason ?? failure.kind;
 }
 
-export function huntText(whole: Hunt, left: Left | undefined, options: TextOptions): string {
-  const hunt = plainDeep(whole);
-  const { style, width } = layoutOf(options);
-  const { failure } = hunt;
+export function huntText(hunt: Hunt, left: Left | undefined, options: TextOptions): string {
+  const { failure, tries, notDrawn } = hunt;
   const title = `hunt of ${hunt.scenario}, seed ${hunt.seed}, ${formatDuration(hunt.elapsedMs)}`;
-  return joinSections([
-    [style.strong(`${title}${hunt.status === 'interrupted' ? ', interrupted' : ''}`)],
-    failure === undefined ? nothingLines(whole, style, width) : failureLines(hunt, failure, style, width),
-    searchLines(hunt, style, width),
-    doubtLines(hunt, width),
-    hunt.tries.filter(wasCutShort).map(({ number }) => `  try ${number} was interrupted, and does not count`),
-    [...Map.groupBy(hunt.notDrawn, ({ reason }) => reason)].flatMap(([reason, all]) =>
-      hang('  not drawn: ', `${all.map(({ kind }) => kind).join(', ')} (${reason})`, width),
+  const blocks = separate([
+    paragraph(hunt.status === 'interrupted' ? `${title}, interrupted` : title, { indent: 0, tone: 'strong' }),
+    failure === undefined ? noFailureBlocks(hunt) : failureBlocks(hunt, failure),
+    searchBlocks(hunt),
+    doubtBlocks(hunt),
+    tries.filter(wasCutShort).map(({ number }) => paragraph(`try ${number} was interrupted, and does not count`)),
+    [...Map.groupBy(notDrawn, ({ reason }) => reason)].map(([reason, all]) =>
+      paragraph(`not drawn: ${all.map(({ kind }) => kind).join(', ')} (${reason})`),
     ),
-    hang('  ', describeCoverage(hunt.questions), width).map(style.faint),
-    left === undefined ? [] : [`  report    ${left.report}`, `  scenario  ${left.scenario}`, `  repeat    ${left.command}`],
+    paragraph(describeCoverage(hunt.questions), { tone: 'faint' }),
   ]);
+  // Paths and commands must not wrap, so that they can be copied.
+  if (left !== undefined)
+    blocks.push(
+      drawing(() => [fixedLines([`  report    ${left.report}`, `  scenario  ${left.scenario}`, `  repeat    ${left.command}`])]),
+    );
+  return renderForTerminal([GAP, ...blocks], options);
 }
 
-function nothingLines(hunt: Hunt, style: Style, width: number): string[] {
-  const { status, tries } = hunt;
+function noFailureBlocks(hunt: Hunt): Block[] {
   const { code, headline, reasons } = judgeHunt(hunt);
-  if (status === 'broken') {
-    const [first = '', ...output] = reasons[0]?.split('\n').map(plain) ?? [];
-    return [...hang(`  ${headline}: `, first, width).map(style.bad), ...output.map((line) => `  ${line}`)];
+  if (hunt.status === 'broken') {
+    const [first = '', ...lines] = reasons[0]?.split('\n') ?? [];
+    return [paragraph(`${headline}: ${first}`, { tone: 'bad' }), { kind: 'verbatim', label: 'output', lines, indent: 2 }];
   }
-  if (code === EXIT.interrupted) return [style.doubtful(`  ${headline}: nothing found so far`)];
-  if (code !== EXIT.passed) return reasons.flatMap((reason) => hang(`  ${headline}: `, plain(reason), width)).map(style.doubtful);
-  const passed = tries.filter(({ outcome }) => outcome === 'passed');
-  const isBlind = passed.every(({ checked }) => checked === 0);
+  if (code === EXIT.interrupted) return [paragraph(`${headline}: nothing found so far`, { tone: 'doubtful' })];
+  if (code !== EXIT.passed) return reasons.map((reason) => paragraph(`${headline}: ${reason}`, { tone: 'doubtful' }));
+  const passed = paragraph(headline, { tone: 'good' });
+  if (hunt.tries.some(({ outcome, checked }) => outcome === 'passed' && checked > 0)) return [passed];
+  const warning =
+    'No response was checked, only that services survive and operations recover. Use a checked workload, check or verify.';
+  return [passed, paragraph(warning, { tone: 'doubtful' })];
+}
+
+function failureBlocks(hunt: Hunt, failure: HuntFailure): Block[] {
+  const first = tryNumbered(hunt, failure.first);
+  const smallest = tryNumbered(hunt, failure.smallest);
+  const runs = plural(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
+  const shrinking = failure.shrinking === 'complete' ? runs : `${runs}; it may shrink further`;
+  const rows: Row[] = [
+    { cells: ['found in', `try ${first.number}: ${describeSize(first)}`] },
+    { cells: ['shrunk to', `${describeSize(smallest)} (${shrinking})`] },
+  ];
+  for (const { words, atMs, durationMs, missed } of listBegunFaults(smallest)) {
+    const effect = missed === undefined ? '' : ' (no effect was observed)';
+    rows.push({ cells: ['', `at ${formatDuration(atMs)} for ${formatDuration(durationMs)}: ${words}${effect}`] });
+  }
+  rows.push({ cells: ['this case', { text: describeRepeats(failure), tone: 'strong' }] });
+  const seen = new Set([failure.kind]);
+  for (const { findings, folder } of hunt.tries) {
+    for (const { kind } of findings) {
+      if (!seen.has(kind)) rows.push({ cells: ['also seen', `${kind} (${folder})`] });
+      seen.add(kind);
+    }
+  }
   return [
-    style.good(`  ${headline}`),
-    ...(isBlind
-      ? hang(
-          '  ',
-          'No response was checked, only that services survive and operations recover. Use a checked workload, check or verify.',
-          width,
-        ).map(style.doubtful)
-      : []),
+    { kind: 'alarm', label: 'FOUND', text: judgeHunt(hunt).headline },
+    paragraph(reasonOf(hunt, failure), { indent: 4 }),
+    GAP,
+    { kind: 'table', asList: 'wrap', columns: [textColumn(), textColumn()], rows },
   ];
 }
 
-function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: number): string[] {
-  const [first, smallest] = [tryNumbered(hunt, failure.first), tryNumbered(hunt, failure.smallest)];
-  const begun = ({ planned }: HuntTry) => planned.filter(({ missed }) => missed !== 'skipped');
-  const size = (each: HuntTry): string => `${plural(begun(each).length, 'fault')}, ${describeLoads(each)}`;
-  const runs = plural(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
-  const others = new Map(
-    hunt.tries.toReversed().flatMap(({ findings, folder }) => findings.map(({ kind }) => [kind, folder] as const)),
-  );
-  others.delete(failure.kind);
-  return [
-    `  ${style.alarm(' FOUND ')} ${style.bad(judgeHunt(hunt).headline)}`,
-    ...hang('    ', reasonOf(hunt, failure), width),
-    '',
-    ...hang('  found in   ', `try ${first.number}: ${size(first)}`, width),
-    ...hang(
-      '  shrunk to  ',
-      `${size(smallest)} (${runs}${failure.shrinking === 'complete' ? '' : '; it may shrink further'})`,
-      width,
-    ),
-    ...begun(smallest).flatMap(({ words, atMs, durationMs, missed }) =>
-      hang(
-        '               ',
-        `at ${formatDuration(atMs)} for ${formatDuration(durationMs)}: ${words}${missed === undefined ? '' : ' (no effect was observed)'}`,
-        width,
-      ),
-    ),
-    ...hang('  this case  ', describeRepeats(failure), width).map(style.strong),
-    ...[...others].flatMap(([kind, folder]) => hang('  also seen  ', `${kind} (${folder})`, width)),
-  ];
+function listBegunFaults({ planned }: HuntTry): HuntTry['planned'] {
+  return planned.filter(({ missed }) => missed !== 'skipped');
+}
+
+function describeSize(tried: HuntTry): string {
+  return `${plural(listBegunFaults(tried).length, 'fault')}, ${describeLoads(tried)}`;
 }
 
 /** Summarises the search. Invalid tries are left out of the totals. */
-function searchLines({ tries }: Hunt, style: Style, width: number): string[] {
+function searchBlocks({ tries }: Hunt): Block[] {
   const search = tries.filter(({ stage }) => stage === 'search');
   const counted = search.filter(({ outcome }) => outcome !== 'invalid');
   const faults = counted.flatMap((each) => each.faults).filter(({ proven }) => proven);
   const checked = sum(counted, (each) => each.checked);
   const rows = [...Map.groupBy(faults, ({ kind }) => kind)]
     .toSorted(([a, some], [b, others]) => others.length - some.length || a.localeCompare(b))
-    .map(([kind, { length }]) => [kind, String(length)]);
+    .map(([kind, { length }]) => ({ cells: [kind, String(length)] }));
   const sums = `${counted.length} of ${plural(search.length, 'try', 'tries')} counted, with ${plural(faults.length, 'proven fault')} and ${plural(checked, 'checked operation')}`;
   return [
-    ...hang('  the search: ', sums, width).map(style.strong),
-    ...(rows.length === 0 ? [] : table(rows, { align: 'lr', indent: 4, width })),
+    paragraph(`the search: ${sums}`, { tone: 'strong' }),
+    { kind: 'table', asList: 'stack', indent: 4, columns: [textColumn(), numberColumn('')], rows },
   ];
 }
 
@@ -147,24 +160,21 @@ function wasCutShort({ wasInterrupted }: HuntTry): boolean {
   return wasInterrupted === true;
 }
 
-function doubtLines({ tries, status }: Hunt, width: number): string[] {
+function doubtBlocks({ tries, status }: Hunt): Block[] {
   const invalid = tries.filter((each) => each.stage === 'search' && each.outcome === 'invalid' && !wasCutShort(each));
   if (invalid.length === 0 || status === 'broken') return [];
   // Reasons that differ only in numbers and details are grouped.
   const shape = (reason: string): string => (reason.split(/[:;]/, 1)[0] ?? '').replaceAll(/[\d.,]+\w*/g, '');
-  const groups = [
-    ...Map.groupBy(
-      invalid.map(({ doubts }) => doubts[0] ?? ''),
-      shape,
-    ).values(),
-  ].toSorted((a, b) => b.length - a.length);
-  return [
-    `  ${plural(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and does' : 'were INVALID and do'} not count:`,
-    ...groups
-      .slice(0, MAX_DOUBTS)
-      .flatMap((all) => hang(all.length === 1 ? '    ' : `    ${all.length} like: `, fit(all[0] ?? '', LONGEST_LINE), width)),
-    ...(groups.length > MAX_DOUBTS ? ['    hunt.json has the other reasons'] : []),
-  ];
+  const reasons = invalid.map(({ doubts }) => doubts[0] ?? '');
+  const groups = [...Map.groupBy(reasons, shape).values()].toSorted((a, b) => b.length - a.length);
+  const verb = invalid.length === 1 ? 'was INVALID and does' : 'were INVALID and do';
+  const blocks = [paragraph(`${plural(invalid.length, 'try', 'tries')} found nothing, but ${verb} not count:`)];
+  for (const alike of groups.slice(0, MAX_DOUBTS)) {
+    const example = fit(alike[0] ?? '', LONGEST_LINE);
+    blocks.push(paragraph(alike.length === 1 ? example : `${alike.length} like: ${example}`, { indent: 4 }));
+  }
+  if (groups.length > MAX_DOUBTS) blocks.push(paragraph('hunt.json has the other reasons', { indent: 4 }));
+  return blocks;
 }
 
 function describeLoads({ loads, durationMs }: Announced): string {

@@ -14,7 +14,7 @@ import { type FailureRow, caughtFailureRows, failureRows } from '../figures/fail
 import { shortFigures } from '../figures/figures.ts';
 import { openQuestionList, briefFindings } from '../causes/finding-lines.ts';
 import { clip, LONG_TABLE_ROWS, RANK, type ScreenPart } from '../layout/fit-screen.ts';
-import { memberScreenParts } from '../causes/member-sections.ts';
+import { memberLists } from '../causes/member-sections.ts';
 import { ownFigureList } from '../figures/own-metric-lines.ts';
 import { describeFailureCauses, describeWarnings } from '../verdict/reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
@@ -100,7 +100,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', callSentences(scenario, scenario.survey !== undefined), {
       rank: hasSurvey(scenario) ? RANK.figure : RANK.aside,
     }),
-    drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
+    ...memberLists(scenario, folder),
     sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),
   ];

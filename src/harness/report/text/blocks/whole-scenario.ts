@@ -4,7 +4,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { growthTable } from '../causes/data-growth.ts';
 import { findingSection } from '../causes/finding-lines.ts';
 import { hottestSection, resourceTable } from '../causes/member-sections.ts';
-import { pathTable } from '../causes/path-table.ts';
+import { pathBlocks } from '../causes/path-table.ts';
 import { subjectNoun } from '../figures/figure-row.ts';
 import { requestFigures } from '../figures/figures.ts';
 import { groupsOf } from '../figures/latency-table.ts';
@@ -72,7 +72,7 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     diskSection(scenario),
     resourceTable(scenario),
     hottestSection(scenario),
-    drawing((style) => [fixedLines(pathTable(scenario, style, width))]),
+    pathBlocks(scenario, width),
     drawing((style) => [fixedLines(timelineChart(asRequests(scenario), style, width))]),
     faultSection(scenario),
     errorSection(scenario, MAX_ERROR_CODES),

@@ -2,13 +2,11 @@
 
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { plainTable, type Table, type Section, paragraph, section, textColumn } from '../layout/block.ts';
-import { quote } from '../layout/phrase.ts';
-import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
+import { type Item, type List, plainTable, type Table, type Section, paragraph, section, textColumn } from '../layout/block.ts';
+import { quote, series } from '../layout/phrase.ts';
+import { RANK } from '../layout/fit-screen.ts';
 import { logTimesWords, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import { hang, type Style } from '../layout/text.ts';
-import { fit } from '../../../../runtime/plain-text.ts';
 import { listHottest, placeOf } from '../../../result/code-places.ts';
 import { listProfiles, type OwnFunction } from '../../../result/parts/members.ts';
 import { describeFlatProfile } from './flat-profile.ts';
@@ -43,37 +41,42 @@ export function hottestSection(result: ScenarioResult): Section {
 }
 
 /** Returns the screen's lines on members: each member's hottest function, and the errors that coincide with a problem. */
-export function memberScreenParts(
-  { logPatterns = [], ...result }: ScenarioResult,
-  style: Style,
-  width: number,
-  folder: string,
-): ScreenPart[] {
-  const hottest = listProfiles(result)
-    .toSorted((a, b) => b.busyMs - a.busyMs)
-    .map((profile) => {
-      const flat = describeFlatProfile(profile, result.memberResources);
-      if (flat.length > 0) return flat.flatMap((text, at) => hang(at === 0 ? '    · ' : '      ', text, width));
-      const [first] = listHottest(profile);
-      if (first === undefined) return [];
-      const text = `${profile.member} is hottest in ${first.name}, ${formatShare(first.share)}  ${describePlace(first)}`;
-      return [fit(`    · ${text}`.trimEnd(), width)];
-    })
-    .filter((lines) => lines.length > 0);
+export function memberLists(result: ScenarioResult, folder: string): List[] {
+  const list = { kind: 'list', only: 'terminal', marker: '·' } as const;
+  return [
+    { ...list, items: listHottestFunctions(result), shortening: { rank: RANK.figure, keep: 1 } },
+    { ...list, items: listLoggedErrors(result, folder), maxLines: 2, maxDetailLines: 1, shortening: { rank: RANK.detail } },
+  ];
+}
+
+function listHottestFunctions(result: ScenarioResult): Item[] {
+  const items: Item[] = [];
+  for (const profile of listProfiles(result).toSorted((a, b) => b.busyMs - a.busyMs)) {
+    const [flat, ...paragraphs] = describeFlatProfile(profile, result.memberResources);
+    const [hottest] = listHottest(profile);
+    if (flat !== undefined) items.push({ text: flat, paragraphs });
+    else if (hottest !== undefined)
+      items.push({
+        text: series(
+          [`${profile.member} is hottest in ${hottest.name}`, formatShare(hottest.share), describePlace(hottest)].filter(Boolean),
+        ),
+      });
+  }
+  return items;
+}
+
+function listLoggedErrors({ logPatterns = [] }: ScenarioResult, folder: string): Item[] {
   const telling = logPatterns.filter(
     ({ around, level }) => around !== undefined && (level === 'error' || around.kind !== 'fault'),
   );
-  const logged = telling
-    .slice(0, MAX_ON_SCREEN)
-    .map((each) => [
-      fit(`    · ${each.member} logged: ${each.pattern}`, width),
-      style.faint(fit(`      ${logTimesWords(each)}`, width)),
-      ...(each.file === undefined || each !== telling[0] ? [] : [style.faint(fit(`      ${join(folder, each.file)}`, width))]),
-    ]);
-  return [
-    { rank: RANK.figure, items: hottest, keep: 1 },
-    { rank: RANK.detail, items: logged },
-  ];
+  return telling.slice(0, MAX_ON_SCREEN).map((each, at) => {
+    const path = at === 0 && each.file !== undefined ? join(folder, each.file) : '';
+    return {
+      text: `${each.member} logged: ${each.pattern}`,
+      detail: logTimesWords(each),
+      below: [paragraph(path, { indent: 6, tone: 'faint' })],
+    };
+  });
 }
 
 function describePlace(own: OwnFunction): string {

@@ -2,14 +2,14 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { CriticalPath, ScenarioResult } from '../../../result/schema.ts';
 import { tracedRun } from '../../../observe/traces/testing/traced-run.ts';
-import { pathSentence, pathTable } from './path-table.ts';
+import { pathBlocks, pathSentence } from './path-table.ts';
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { styleOf } from '../layout/text.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import { verdictsOf, verdictTable } from '../verdict/verdict-lines.ts';
 
 const { scenario } = tracedRun();
-const linesOf = (of: ScenarioResult, width = 80) => pathTable(of, styleOf(false), width);
+const linesOf = (of: ScenarioResult, width = 80) => terminalLines(pathBlocks(of, width), styleOf(false), width);
 const path = (shares: CriticalPath['shares']): CriticalPath => ({
   load: 'registers',
   phase: 'baseline',
@@ -48,18 +48,18 @@ describe('where the time went', () => {
     expect(linesOf({ ...scenario, traces }, 72).join('\n')).toMatchInlineSnapshot(`
       "  where the time went
                                                                       baseline
-                                                                         p99
-          response time                                               12.0ms
-          api: SELECT * FROM items WHERE shop = ? AND category = …       74%
-          api: waiting in front                                          26%
-          traces                                                           5
+                                                                           p99
+          response time                                                 12.0ms
+          api: SELECT * FROM items WHERE shop = ? AND category = ? AN…     74%
+          api: waiting in front                                            26%
+          traces                                                             5
           - api: SELECT * FROM items WHERE shop = ? AND category = ? AND id =
             ?: 61 calls for each request, 1.20ms each, 0.4 of them failed
-                                  failed, baseline
-                                  HTTP_500
-          response time             12.0ms
-          api: pg-pool.connect        100%
-          traces                         5
+                                baseline
+          failed                HTTP_500
+          response time           12.0ms
+          api: pg-pool.connect      100%
+          traces                       5
           - api: GET / recorded TypeError: no item
           75 traces kept, 1 incomplete, each column is the mean of its traces
         traces sent to otlp=http://jaeger:4318/v1/traces
@@ -68,7 +68,9 @@ describe('where the time went', () => {
   });
 
   test('is as wide with colour as without', () => {
-    const plain = pathTable(scenario, styleOf(true), 100).map((line) => stripVTControlCharacters(line).trimEnd());
+    const plain = terminalLines(pathBlocks(scenario, 100), styleOf(true), 100).map((line) =>
+      stripVTControlCharacters(line).trimEnd(),
+    );
     expect(plain).toEqual(linesOf(scenario, 100));
   });
 

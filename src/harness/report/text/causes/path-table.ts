@@ -13,7 +13,22 @@ import {
 import { partsOf } from '../../../result/path-parts.ts';
 import { formatCount, formatLatency, formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { pathNotes } from './path-notes.ts';
-import { type Cell, hang, shownLength, type Style, table, wrapFacts } from '../layout/text.ts';
+import {
+  type Block,
+  drawing,
+  type MarkedCell,
+  numberColumn,
+  paragraph,
+  type Row,
+  section,
+  sentenceList,
+  type Table,
+  textColumn,
+} from '../layout/block.ts';
+import { fixedLines } from '../layout/fit-screen.ts';
+import { series } from '../layout/phrase.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { shownLength, styleOf } from '../layout/text.ts';
 import { fit, safeLine } from '../../../../runtime/plain-text.ts';
 import { labelLoad } from '../load-labels.ts';
 
@@ -24,7 +39,6 @@ const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
 /** A part gets a row only if it has at least this share of the time in some column. */
 const MIN_SHARE = 0.005;
 const INDENT = 4;
-const GAP = '    ';
 /** Names are cut to make room for the columns, but never to fewer characters than this. */
 const MIN_NAME_WIDTH = 32;
 const MAX_HEAD_WIDTH = 24;
@@ -33,33 +47,28 @@ const MAX_HEAD_WIDTH = 24;
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
 /** Returns the tables of where the time went. Empty if nothing was traced. */
-export function pathTable({ traces, configuration, routes }: ScenarioResult, style: Style, width: number): string[] {
+export function pathBlocks({ traces, configuration, routes }: ScenarioResult, width: number): Block[] {
   if (traces === undefined) return [];
   const { criticalPaths, failedPaths = [] } = traces;
   const all = [...criticalPaths, ...failedPaths];
-  const where = destinationLines(traces, style, width);
   // Skip the table if the service sent no spans, because it would have a single row with 100 %.
-  if (all.length > 0 && !all.some(isNamed)) return where;
-  const loads = [...new Set(all.map(({ load }) => load))];
-  const title = `  ${style.strong('where the time went')}`;
-  const facts = [...traceFacts(traces), ...(loads.length > 0 ? ['each column is the mean of its traces'] : [])];
-  const note = wrapFacts(facts, ',', width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
-  const tables = loads.flatMap((load) => {
-    const ok = shownPhases(criticalPaths.filter((path) => path.load === load && BUCKETS_SHOWN.includes(path.bucket))).map(
-      (path) => ({ ...path, head: path.bucket }),
-    );
-    const failed = shownPhases(failedPaths.filter((path) => path.load === load && isNamed(path))).map((path) => ({
-      ...path,
-      head: path.code,
-    }));
-    if (ok.length + failed.length === 0) return [];
-    return [
-      ...(loads.length > 1 ? [`  ${style.faint(labelLoad(load, { configuration, routes }))}`] : []),
-      ...loadTable(ok, '', style, width),
-      ...loadTable(failed, 'failed, ', style, width),
-    ];
-  });
-  return [title, ...tables, ...note, ...where];
+  if (all.length > 0 && !all.some(isNamed)) return destinationBlocks(traces);
+  const loads = new Set(all.map(({ load }) => load));
+  const blocks: Block[] = [];
+  for (const load of loads) {
+    const ok = shownPhases(criticalPaths.filter((path) => path.load === load && BUCKETS_SHOWN.includes(path.bucket)));
+    const failed = shownPhases(failedPaths.filter((path) => path.load === load && isNamed(path)));
+    if (ok.length + failed.length === 0) continue;
+    if (loads.size > 1) blocks.push(paragraph(labelLoad(load, { configuration, routes }), { tone: 'faint' }));
+    const okColumns = ok.map((path) => ({ ...path, head: path.bucket }));
+    const failedColumns = failed.map((path) => ({ ...path, head: path.code }));
+    blocks.push(...fitTables('', okColumns, width), sentenceList('-', pathNotes(okColumns)));
+    blocks.push(...fitTables('failed', failedColumns, width), sentenceList('-', pathNotes(failedColumns)));
+  }
+  const facts = traceFacts(traces);
+  if (loads.size > 0) facts.push('each column is the mean of its traces');
+  blocks.push(paragraph(series(facts), { indent: INDENT, tone: 'faint' }));
+  return [section('where the time went', blocks), ...destinationBlocks(traces)];
 }
 
 /** Whether a breakdown has anything to show: an exception, or a visible part other than 'other'. */
@@ -73,53 +82,41 @@ function shownPhases<Path extends Pick<CriticalPath, 'phase'>>(paths: readonly P
   return shown.length > 0 ? shown : paths.filter(({ phase }) => phase === paths[0]?.phase);
 }
 
-/** Returns the breakdown table of one load, with its phases side by side if they fit. */
-function loadTable(all: readonly Column[], title: string, style: Style, width: number): string[] {
-  if (all.length === 0) return [];
-  const phases = [...Map.groupBy(all, ({ phase }) => phase).values()];
-  const fits = (lines: readonly string[]): boolean => Math.max(...lines.map(shownLength)) <= width;
-  const tableOf = (columns: readonly Column[]): string[] => {
-    const lines = sideBySide([columns], title, style, width);
-    return fits(lines) || columns.length === 1 ? lines : [...tableOf(columns.slice(0, 1)), ...tableOf(columns.slice(1))];
-  };
-  const wide = sideBySide(phases, title, style, width);
-  const notes = pathNotes(all).flatMap((text) => hang(`${' '.repeat(INDENT)}- `, text, width));
-  return [...(fits(wide) ? wide : phases.flatMap(tableOf)), ...notes];
+/** Returns one table if the columns fit side by side. Otherwise each phase gets a table, or even each column. */
+function fitTables(name: string, columns: readonly Column[], width: number): Table[] {
+  if (columns.length === 0) return [];
+  const phases = [...Map.groupBy(columns, ({ phase }) => phase).values()];
+  const narrowest = terminalLines([pathTable(name, phases.flat(), MIN_NAME_WIDTH)], styleOf(false), Infinity);
+  if (columns.length === 1 || narrowest.every((line) => shownLength(line) <= width))
+    return [pathTable(name, phases.flat(), Infinity)];
+  const groups = phases.length > 1 ? phases : [columns.slice(0, 1), columns.slice(1)];
+  return groups.flatMap((group) => fitTables(name, group, width));
 }
 
-function sideBySide(phases: readonly (readonly Column[])[], title: string, style: Style, width: number): string[] {
-  const parts = partsOf(phases.flat(), MIN_SHARE);
-  const blocks = phases
-    .map((columns) => [style.strong(`${title}${columns[0]?.phase}`), ...phaseBlock(columns, parts, style, width)])
-    .reduce((left, right) => joined(left, right));
-  const room = Math.max(MIN_NAME_WIDTH + INDENT, width - GAP.length - Math.max(...blocks.map(shownLength)));
-  const words = [[''], [''], ...['response time', ...parts].map((text) => [text]), [{ text: 'traces', paint: style.faint }]];
-  return joined(table(words, { align: 'l', indent: INDENT, width: room }), blocks);
+function pathTable(name: string, columns: readonly Column[], maxNameWidth: number): Table {
+  const heads = columns.map(({ head, phase }) => ({ ...numberColumn(fit(head, MAX_HEAD_WIDTH)), above: phase }));
+  const rows: Row[] = [{ cells: ['response time', ...columns.map(({ responseMs }) => formatLatency(responseMs))] }];
+  for (const part of partsOf(columns, MIN_SHARE))
+    rows.push({ cells: [fit(part, maxNameWidth), ...columns.map((path) => shareCell(path, part))] });
+  const counts = ['traces', ...columns.map(({ traces }) => formatCount(traces))];
+  rows.push({ cells: counts.map((text) => ({ text, tone: 'faint' })) });
+  return { kind: 'table', indent: INDENT, isNamed: true, columns: [textColumn(name), ...heads], rows };
 }
 
-function phaseBlock(columns: readonly Column[], parts: readonly PathPart[], style: Style, width: number): string[] {
-  const rows: (readonly (Cell | string)[])[] = [
-    columns.map(({ head }) => ({ text: fit(head, MAX_HEAD_WIDTH), paint: style.faint })),
-    columns.map(({ responseMs }) => formatLatency(responseMs)),
-    ...parts.map((part) =>
-      columns.map((path): Cell => {
-        const share = shareOf(path, part);
-        const isMost = share === Math.max(...path.shares.map((each) => each.share));
-        return { text: formatPercent(share), ...(isMost ? { paint: style.strong } : {}) };
-      }),
-    ),
-    columns.map(({ traces }) => ({ text: formatCount(traces), paint: style.faint })),
-  ];
-  return table(rows, { align: 'r'.repeat(columns.length), indent: 0, width });
+/** Emphasises the largest share of a column. */
+function shareCell(path: Column, part: PathPart): MarkedCell {
+  const share = shareOf(path, part);
+  const isLargest = path.shares.every((each) => each.share <= share);
+  return { text: formatPercent(share), tone: isLargest ? 'strong' : undefined };
 }
 
-function destinationLines(traces: ScenarioTraces, style: Style, width: number): string[] {
+function destinationBlocks(traces: ScenarioTraces): Block[] {
   const places = tracePlaces(traces);
-  const link = slowestLink({ ...traces, page: tracePageOf(traces) });
   if (places.length === 0) return [];
-  const [first = '', ...rest] = hang('  traces ', places, width);
+  const destination = paragraph(`traces ${places.join(', ')}`);
+  const link = slowestLink({ ...traces, page: tracePageOf(traces) });
   // Do not wrap the link, because it could then not be clicked.
-  return [first.replace('traces', style.strong('traces')), ...rest, ...(link === undefined ? [] : [`    the slowest: ${link}`])];
+  return link === undefined ? [destination] : [destination, drawing(() => [fixedLines([`    the slowest: ${link}`])])];
 }
 
 /** Says where traces went or came from: 'sent to otlp=URL' and 'read from URL'. Empty if they are only in the result. */
@@ -139,11 +136,6 @@ export function slowestLink({ page, list }: Pick<ScenarioTraces, 'page' | 'list'
   const rank = ({ phase, missing }: KeptTrace): number => Number(phase === 'warmup') + 2 * Number(missing !== undefined);
   const [slowest] = list.toSorted((a, b) => rank(a) - rank(b) || b.responseMs - a.responseMs);
   return slowest && page?.replace('{traceId}', slowest.traceId);
-}
-
-function joined(left: readonly string[], right: readonly string[]): string[] {
-  const leftWidth = Math.max(...left.map(shownLength));
-  return left.map((line, at) => `${line}${' '.repeat(leftWidth - shownLength(line))}${GAP}${right[at] ?? ''}`.trimEnd());
 }
 
 export function shareOf({ shares }: Pick<CriticalPath, 'shares'>, part: PathPart): number {

@@ -4,13 +4,25 @@ import { known } from '../../../../runtime/assert.ts';
 import { plural, formatPercent } from '../../../../runtime/numbers.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
-import { plainText } from '../layout/phrase.ts';
+import { series as joinItems } from '../layout/phrase.ts';
 import { describeGaps, listRemedies } from './answers.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';
 import { findLatestJump, trendsOutcome } from './trend-changes.ts';
-import { nameTable } from '../layout/name-table.ts';
-import { type Cell, hang, joinSections, layoutOf, plainDeep, rule, type Style, type TextOptions } from '../layout/text.ts';
+import {
+  type Block,
+  GAP,
+  type MarkedCell,
+  numberColumn,
+  paragraph,
+  type Row,
+  section,
+  sentenceList,
+  separate,
+  textColumn,
+} from '../layout/block.ts';
+import { renderForTerminal } from '../layout/terminal-renderer.ts';
+import type { TextOptions } from '../layout/text.ts';
 import { orderWarning, scalingNote, trendValueText } from './trend-format.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */
@@ -21,63 +33,63 @@ const MAX_MACHINE_CHANGES = 5;
 const ROUNDING = 1e-9;
 
 /** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
-export function renderTrends(original: Trends, options: TextOptions): string {
-  const trends = plainDeep(original);
-  const { style, width } = layoutOf(options);
-  return joinSections([
-    ...trends.machines.map((_, machine) => ofMachine(trends, machine, style, width)),
-    refusals(trends, style, width),
-    howToRead(trends, style, width),
-    outcomeLines(trends, style, width),
+export function renderTrends(trends: Trends, options: TextOptions): string {
+  const refusals = trends.refused.map(({ reason }) => reason);
+  const blocks = separate([
+    ...trends.machines.map((_, machine) => machineBlocks(trends, machine)),
+    section('not read', [{ ...sentenceList('-', refusals), tone: 'doubtful' }], { titleIn: 'rule' }),
+    explainTrends(trends).map((text) => paragraph(text, { tone: 'faint' })),
+    outcomeBlocks(trends),
   ]);
+  return renderForTerminal([GAP, ...blocks], options);
 }
 
 /** Returns only the outcome of --since. Empty without that flag. */
 export function renderSince(trends: Trends, options: TextOptions): string {
-  const { style, width } = layoutOf(options);
-  return trends.since === undefined ? '' : joinSections([outcomeLines(plainDeep(trends), style, width)]);
+  return trends.since === undefined ? '' : renderForTerminal([GAP, ...outcomeBlocks(trends)], options);
 }
 
-function outcomeLines(trends: Trends, style: Style, width: number): string[] {
+function outcomeBlocks(trends: Trends): Block[] {
   const { since, series, questions, notes = [] } = trends;
   const { symbol, mood, words, exitCode } = trendsOutcome(trends);
   const hint = since === undefined ? ' Only --since judges changes.' : '';
+  const regressions = (since?.regressions ?? []).map(({ series: index, change }) =>
+    describeChange(series[index] as Trend, change),
+  );
+  const remarks = [...describeGaps(questions), ...listRemedies(questions), ...notes];
   return [
-    ...hang(`  ${symbol} `, `${words} (exit code ${exitCode})`, width).map(style[mood]),
-    ...(since?.regressions ?? []).flatMap(({ series: index, change }) => changeLines(series[index] as Trend, change, width)),
-    ...[...describeGaps(questions), ...listRemedies(questions)].flatMap((text) => hang('    - ', plainText(text), width)),
-    ...notes.flatMap((note) => hang('    - ', note, width)),
-    ...hang('  ', `${describeCoverage(questions)}${hint}`.trim(), width),
+    paragraph(`${symbol} ${words} (exit code ${exitCode})`, { tone: mood }),
+    ...regressions.map((text) => paragraph(text, { indent: 4 })),
+    { kind: 'list', marker: '-', items: remarks.map((text) => ({ text })) },
+    paragraph(`${describeCoverage(questions)}${hint}`),
   ];
 }
 
-function ofMachine({ machines, results, series: all }: Trends, machine: number, style: Style, width: number): string[] {
+function machineBlocks({ machines, results, series: all }: Trends, machine: number): Block[] {
   const series = all.filter((each) => each.machine === machine);
+  if (series.length === 0) return [];
   const counted = new Set(series.flatMap(({ exact, points }) => (exact === true ? points.map(({ id }) => id) : [])));
   const own = results.filter((each) => each.machine === machine || counted.has(each.id));
-  if (series.length === 0) return [];
+  const title = `${plural(own.length, 'result')} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`;
   const facts = Object.entries(machines[machine] ?? {}).map(([what, value]) => `${what} ${value}`);
   const range = own.length === 1 ? own[0]?.id : `${own[0]?.id} to ${own.at(-1)?.id}`;
-  const heads = ['', '', 'latest', 'band', ''].map((text) => ({ text, paint: style.faint }));
-  const rows = series.map((each): (Cell | string)[] => [
-    trendName(each),
-    barsOf(each),
-    trendValueText(each.unit, each.points.at(-1)?.value ?? 0, each.metric),
-    each.band === undefined
-      ? '–'
-      : `${trendValueText(each.unit, each.band.low, each.metric)} to ${trendValueText(each.unit, each.band.high, each.metric)}`,
-    findLatestJump(each).map(({ word }) => ({ text: word, paint: style.bad }))[0] ?? standing(each, style),
-  ]);
-  return [
-    rule(`${plural(own.length, 'result')} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`, style, width),
-    ...hang('  ', facts, width).map(style.faint),
-    ...hang('  ', range ?? '', width).map(style.faint),
-    ...nameTable([heads, ...rows], { align: 'llrrl', indent: 2, width }).flat(),
-    ...series
-      .flatMap((each) => (each.changes ?? []).flatMap((_, change) => changeLines(each, change, width)))
-      .map(style.doubtful),
-    ...machineChangeLines(series, width).map(style.faint),
+  const columns = [textColumn(), textColumn(), numberColumn('latest'), numberColumn('band'), textColumn()];
+  const changes = series.flatMap((each) => (each.changes ?? []).map((_, change) => describeChange(each, change)));
+  const blocks: Block[] = [
+    paragraph(joinItems(facts), { tone: 'faint' }),
+    paragraph(range ?? '', { tone: 'faint' }),
+    { kind: 'table', keepsNames: true, columns, rows: series.map(trendRow) },
+    ...changes.map((text) => paragraph(text, { indent: 4, tone: 'doubtful' })),
+    ...listMachineChanges(series).map((text) => paragraph(text, { indent: 4, tone: 'faint' })),
   ];
+  return [section(title, blocks, { titleIn: 'rule' })];
+}
+
+function trendRow(trend: Trend): Row {
+  const { unit, metric, points, band } = trend;
+  const format = (value: number): string => trendValueText(unit, value, metric);
+  const bandText = band === undefined ? '–' : `${format(band.low)} to ${format(band.high)}`;
+  return { cells: [trendName(trend), barsOf(trend), format(points.at(-1)?.value ?? 0), bandText, standing(trend)] };
 }
 
 /**
@@ -93,40 +105,37 @@ function barsOf({ points, changes = [] }: Trend): string {
   return values.map((value, at) => `${isChange(at) ? CHANGE : ''}${bar((value - least) / range)}`).join('');
 }
 
-function standing({ points, band, changes, exact }: Trend, style: Style): Cell {
-  if (exact === true)
-    return changes?.length === 0 ? { text: 'same', paint: style.faint } : { text: 'changed', paint: style.doubtful };
+function standing(trend: Trend): MarkedCell {
+  const { points, band, changes, exact } = trend;
+  const [jump] = findLatestJump(trend);
+  if (jump !== undefined) return { text: jump.word, tone: 'bad' };
+  if (exact === true) return changes?.length === 0 ? { text: 'same', tone: 'faint' } : { text: 'changed', tone: 'doubtful' };
   const latest = points.at(-1)?.value ?? 0;
-  if (changes !== undefined && changes.length > 0) return { text: 'changed?', paint: style.doubtful };
-  if (band === undefined) return { text: 'too few', paint: style.faint };
+  if (changes !== undefined && changes.length > 0) return { text: 'changed?', tone: 'doubtful' };
+  if (band === undefined) return { text: 'too few', tone: 'faint' };
   // Allow a small tolerance, because converting to logarithms and back causes rounding errors.
   const isOutside = latest < band.low * (1 - ROUNDING) || latest > band.high * (1 + ROUNDING);
-  return isOutside ? { text: 'outside', paint: style.doubtful } : { text: 'within', paint: style.faint };
+  return isOutside ? { text: 'outside', tone: 'doubtful' } : { text: 'within', tone: 'faint' };
 }
 
-function changeLines(trend: Trend, index: number, width: number): string[] {
+function describeChange(trend: Trend, index: number): string {
   const change = known(trend.changes?.[index], 'the series has this change');
   const { id = '', commit, machineChanges } = trend.points[change.at] ?? {};
   const where = commit === undefined ? id : `${id} (commit ${commit.slice(0, 7)})`;
   const also = machineChanges === undefined ? '' : `; the machine changed at the same time: ${machineChanges.join(', ')}`;
-  return hang('    ', `${trendName(trend)}: ${stepText(trend, change, where)}${also}`, width);
+  return `${trendName(trend)}: ${stepText(trend, change, where)}${also}`;
 }
 
-function machineChangeLines(series: readonly Trend[], width: number): string[] {
+function listMachineChanges(series: readonly Trend[]): string[] {
   const points = series.flatMap((each) => each.points);
   const texts = points.flatMap(({ id, machineChanges }) =>
     machineChanges ? [`from ${id} on: ${machineChanges.join(', ')}`] : [],
   );
-  return [...new Set(texts)].slice(-MAX_MACHINE_CHANGES).flatMap((text) => hang('    ', text, width));
-}
-
-function refusals({ refused }: Trends, style: Style, width: number): string[] {
-  if (refused.length === 0) return [];
-  return [rule('not read', style, width), ...refused.flatMap(({ reason }) => hang('  - ', reason, width).map(style.doubtful))];
+  return [...new Set(texts)].slice(-MAX_MACHINE_CHANGES);
 }
 
 /** Explains how reliable the marks for changes in the sparklines are. */
-function howToRead(trends: Trends, style: Style, width: number): string[] {
+function explainTrends(trends: Trends): string[] {
   const { series: all, falseRate, leastPoints } = trends;
   const series = all.filter(({ exact }) => exact !== true);
   const looked = series.filter(({ changes }) => changes !== undefined).length;
@@ -136,13 +145,6 @@ function howToRead(trends: Trends, style: Style, width: number): string[] {
     looked === 0
       ? `No figure has the ${least} that are needed to detect a change.`
       : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Among series without a real change, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while causes more false alarms.`;
-  return [
-    ...[orderWarning(trends), scalingNote(trends)].flatMap((note) => (note === undefined ? [] : hang('  ', note, width))),
-    ...hang('  ', found, width),
-    ...hang(
-      '  ',
-      'The band is the median of the points since the last change, plus or minus three robust standard deviations.',
-      width,
-    ),
-  ].map(style.faint);
+  const band = 'The band is the median of the points since the last change, plus or minus three robust standard deviations.';
+  return [orderWarning(trends), scalingNote(trends), found, band].filter((text) => text !== undefined);
 }

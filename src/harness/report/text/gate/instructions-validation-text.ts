@@ -1,7 +1,8 @@
 // Formats the validation of instruction counting: how often it found added work, and how often it raised a false alarm.
 
 import { formatCount } from '../../../../runtime/numbers.ts';
-import { table } from '../layout/text.ts';
+import { GAP, paragraph, plainTable } from '../layout/block.ts';
+import { renderForTerminal } from '../layout/terminal-renderer.ts';
 
 export interface JudgedTry {
   readonly benchmark: string;
@@ -19,7 +20,7 @@ export function renderCountingTries(all: readonly JudgedTry[]): string {
   const more = (tries: readonly JudgedTry[]) => tries.filter(({ moreWork }) => moreWork > 0);
   const alarms = (tries: readonly JudgedTry[]) => share(same(tries), 'more', 'fewer');
   const found = (tries: readonly JudgedTry[]) => share(more(tries), 'more');
-  const heads = ['', 'instructions', 'false alarms', 'same work', 'found', '1 % more work'];
+  const heads = ['instructions', 'false alarms', 'same work', 'found', '1 % more work'];
   const rows = [...Map.groupBy(all, ({ benchmark }) => benchmark)].map(([name, tries]) => [
     name,
     formatCount(Math.round(tries[0]?.base[0] ?? 0)),
@@ -28,12 +29,8 @@ export function renderCountingTries(all: readonly JudgedTry[]): string {
     found(tries),
     range(more(tries)),
   ]);
-  return [
-    ...table([heads, ...rows], { align: 'lrrrrr', indent: 0, width: WIDTH }),
-    '',
-    `1 % more work was found in ${found(all)} tries. False alarms, either way: ${alarms(all)}. Undecided: ${share(all, 'undecided')}.`,
-    '',
-  ].join('\n');
+  const totals = `1 % more work was found in ${found(all)} tries. False alarms, either way: ${alarms(all)}. Undecided: ${share(all, 'undecided')}.`;
+  return renderForTerminal([plainTable('', heads, rows), GAP, paragraph(totals)], { colour: false, width: WIDTH });
 }
 
 function share(tries: readonly JudgedTry[], ...verdicts: readonly JudgedTry['verdict'][]): string {

@@ -1,4 +1,4 @@
-// Formats the validation of the gate as a markdown table, which the README contains.
+// Formats the validation of the gate as a table.
 
 import {
   CONTROLS,
@@ -8,9 +8,12 @@ import {
   type ValidationSummary,
 } from '../../../result/documents/gate-validation.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
+import { type Block, GAP, paragraph, plainTable } from '../layout/block.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { styleOf } from '../layout/text.ts';
 
 export function renderValidation({ rows, alarms, alarmedGates, swapped }: ValidationSummary): string {
-  const heads = ['', 'benchmarks', 'slower', 'faster', 'same', 'undecided', 'seconds each', ...CONTROLS];
+  const heads = ['benchmarks', 'slower', 'faster', 'same', 'undecided', 'seconds each', ...CONTROLS];
   const cells = rows.map((row) => [
     row.name,
     String(row.benchmarks),
@@ -18,19 +21,11 @@ export function renderValidation({ rows, alarms, alarmedGates, swapped }: Valida
     row.seconds.toFixed(1),
     ...CONTROLS.map((control) => share(row.controls[control], row)),
   ]);
-  const widths = heads.map((head, column) => Math.max(head.length, ...cells.map((row) => row[column]?.length ?? 0)));
-  const line = (row: readonly string[]) =>
-    `| ${row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at] ?? 0) : cell.padStart(widths[at] ?? 0))).join(' | ')} |`;
-  const rule = `| ${widths.map((width, at) => (at === 0 ? '-'.repeat(width) : `${'-'.repeat(width - 1)}:`)).join(' | ')} |`;
-  return [
-    line(heads),
-    rule,
-    ...cells.map(line),
-    '',
-    `False alarms, either way: ${rate(alarms)} of benchmarks, ${rate(alarmedGates)} of gates.`,
-    ...(Number.isNaN(swapped.gates) ? [] : [swappedSides(swapped)]),
-    '',
-  ].join('\n');
+  const falseAlarms = `False alarms, either way: ${rate(alarms)} of benchmarks, ${rate(alarmedGates)} of gates.`;
+  const blocks: Block[] = [plainTable('', heads, cells), GAP, paragraph(falseAlarms)];
+  if (!Number.isNaN(swapped.gates)) blocks.push(paragraph(swappedSides(swapped)));
+  // The table is wider than a screen, and its names must not be cut.
+  return `${terminalLines(blocks, styleOf(false), Infinity).join('\n')}\n`;
 }
 
 function share(count: number, { benchmarks }: ValidationRow): string {

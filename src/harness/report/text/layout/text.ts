@@ -65,12 +65,6 @@ export function layoutOf({ colour, width }: TextOptions): { readonly style: Styl
   return { style: styleOf(colour), width: Math.min(140, Math.max(72, Math.floor(width))) };
 }
 
-/** Puts an empty line before each section that has lines. Ends in a newline. */
-export function joinSections(sections: readonly (readonly string[])[]): string {
-  const shown = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
-  return `\n${shown.join('\n\n')}\n`;
-}
-
 /** Returns a horizontal line with a title. */
 export function rule(name: string, style: Style, width: number): string {
   const shown = fitWidth(name, width - 8);
