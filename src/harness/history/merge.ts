@@ -70,8 +70,7 @@ class Lanes {
   readonly #clients = new Map<HistoryEvent['process'], { readonly taken: number[]; readonly free: number[]; count: number }>();
 
   begin(event: HistoryEvent): HistoryEvent {
-    const client = this.#clients.get(event.process) ?? { taken: [], free: [], count: 0 };
-    this.#clients.set(event.process, client);
+    const client = this.#clients.getOrInsert(event.process, { taken: [], free: [], count: 0 });
     const lane = client.free.pop() ?? client.count++;
     client.taken.push(lane);
     return inLane(event, lane);

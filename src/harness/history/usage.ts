@@ -46,11 +46,12 @@ export function usagesOf(events: readonly HistoryEvent[], valueOf: (event: Histo
   const usages = new Map<string, { given: Set<Shape>; answered: Set<Shape>; someGiven: unknown[]; someAnswered: unknown[] }>();
   for (const event of events) {
     if (typeof event.process !== 'number') continue;
-    let usage = usages.get(event.f);
-    if (usage === undefined) {
-      usage = { given: new Set(), answered: new Set(), someGiven: [], someAnswered: [] };
-      usages.set(event.f, usage);
-    }
+    const usage = usages.getOrInsertComputed(event.f, () => ({
+      given: new Set(),
+      answered: new Set(),
+      someGiven: [],
+      someAnswered: [],
+    }));
     if (event.type !== 'invoke' && event.type !== 'ok') continue;
     const value = valueOf(event);
     if (value === null || value === undefined) continue;

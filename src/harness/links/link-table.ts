@@ -201,12 +201,11 @@ export class LinkTable {
   #destination(member: string, upstream: string): Destination | undefined {
     const address = addressOf(upstream);
     if (isIP(address.host) === 0 && address.host !== 'localhost') return undefined;
-    const destination: Destination = this.#destinations.get(upstream) ?? {
+    const destination: Destination = this.#destinations.getOrInsertComputed(upstream, () => ({
       member,
       port: new MemberPort(address, this.#clock, () => this.#updateLinks([destination])),
       links: new Map(),
-    };
-    this.#destinations.set(upstream, destination);
+    }));
     return destination;
   }
 

@@ -27,9 +27,7 @@ export class Acknowledgements implements Acknowledged {
       throw new TypeError(`acknowledge('${name}', value) takes data that JSON can hold, such as an id, not ${describe(value)}`);
     this.bytes += text.length + BYTES_PER_VALUE + (this.values.has(name) ? 0 : name.length);
     if (this.bytes > MAX_ACKNOWLEDGED_BYTES) return;
-    const same = this.values.get(name);
-    if (same === undefined) this.values.set(name, [text]);
-    else same.push(text);
+    this.values.getOrInsert(name, []).push(text);
   };
 }
 

@@ -53,8 +53,7 @@ function mergeRepeatedAdds(operations: readonly Operation[]): Operation[] {
   for (const operation of operations) {
     const { f, key, input, outcome, returnedAt, returnedNs } = operation;
     const element = f === 'add' && outcome !== 'fail' ? keyOf([key, input]) : operation;
-    const at = places.get(element) ?? merged.length;
-    places.set(element, at);
+    const at = places.getOrInsertComputed(element, () => merged.length);
     const first = merged[at];
     if (first === undefined) merged.push(operation);
     else if (returnedAt < first.returnedAt) merged[at] = { ...first, outcome, returnedAt, returnedNs };

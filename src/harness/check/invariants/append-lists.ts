@@ -110,11 +110,7 @@ function listsOf(operations: readonly Operation[]): List[] {
   const lists = new Map<string | undefined, List>();
   for (const operation of operations) {
     const { key, f, outcome } = operation;
-    let list = lists.get(key);
-    if (list === undefined) {
-      list = { key, appends: new Map(), reads: [], operations: 0 };
-      lists.set(key, list);
-    }
+    const list = lists.getOrInsertComputed(key, () => ({ key, appends: new Map(), reads: [], operations: 0 }));
     list.operations++;
     if (f === 'append') addOnce(list, operation);
     else if (f !== 'read')

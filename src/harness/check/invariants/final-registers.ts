@@ -65,8 +65,7 @@ function groupByRegister(operations: readonly Operation[]): Map<string, Register
   for (const operation of operations.filter(({ outcome }) => outcome !== 'fail')) {
     const seen = new Map<Register, unknown>();
     for (const [f, key, value] of stepsOf(operation)) {
-      const register = registers.get(nameOf(key)) ?? { writes: [] };
-      registers.set(nameOf(key), register);
+      const register = registers.getOrInsert(nameOf(key), { writes: [] });
       const isOwnWrite = register.writes.at(-1)?.operation === operation;
       if (f === 'w' && isOwnWrite) register.writes.pop();
       if (f === 'w') register.writes.push({ operation, value, replaced: seen.get(register) });

@@ -173,8 +173,7 @@ function locksIn(store: OperationStore): { locks: Lock[]; refused: number; fence
     const operation = store.at(row);
     const { f, key, index, outcome, output, calledAt, returnedAt } = operation;
     const { owner } = argumentOf(operation);
-    let lock = locks.get(key);
-    if (lock === undefined) locks.set(key, (lock = { holders: new Map(), writes: [], refusals: undefined }));
+    const lock = locks.getOrInsertComputed(key, () => ({ holders: new Map(), writes: [], refusals: undefined }));
     const holder = lock.holders.get(owner);
     noteRefusal(lock, operation);
     if (f === 'acquire') {

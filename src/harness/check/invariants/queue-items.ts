@@ -36,9 +36,7 @@ export function takenBy({ f, output }: Operation): readonly unknown[] {
 export function groupByItem(operations: readonly Operation[]): GroupedQueue {
   const items = new Map<unknown, QueueItem>();
   const itemOf = (value: unknown) => {
-    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [], hidesCopies: false };
-    items.set(keyOf(value), item);
-    return item;
+    return items.getOrInsert(keyOf(value), { value, enqueues: [], dequeues: [], hidesCopies: false });
   };
   const empties: Operation[] = [];
   const unanswered: Operation[] = [];

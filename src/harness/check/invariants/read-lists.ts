@@ -42,11 +42,7 @@ export class ReadLists {
         `a read of a list must return an array or null, not ${describeValue(output)}`,
       );
     }
-    let longest = this.#longest.get(key);
-    if (longest === undefined) {
-      longest = [];
-      this.#longest.set(key, longest);
-    }
+    const longest = this.#longest.getOrInsert(key, []);
     const common = agreement(longest, list);
     if (common < longest.length && common < list.length) return operation;
     for (let at = longest.length; at < list.length; at++) longest.push(list[at]);

@@ -51,9 +51,8 @@ export function checkLog(
       const isEcho = isOfLoss && promise !== 'at-most-once';
       hasEchoes ||= isEcho;
       if (isEcho) return;
-      const cases = found.get(anomaly) ?? { count: 0, first: explain(), key: log.key };
+      const cases = found.getOrInsertComputed(anomaly, () => ({ count: 0, first: explain(), key: log.key }));
       cases.count++;
-      found.set(anomaly, cases);
     };
     const judgeFinal = createFinalJudge(memberValues(log.key).map((records) => records.map((record) => elementsOf(record)?.[1])));
     const { acknowledged, unread, isEmpty } = new LogCheck(log, store, note, mayHaveOlder).run(judgeFinal);

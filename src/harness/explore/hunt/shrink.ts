@@ -63,8 +63,7 @@ export class Shrinker {
 
   /** Records the outcome of the step that `next` returned. Returns whether its plan is now the smallest. */
   saw({ label, plan, isGradual, worth = 1 }: Step, sighting: Sighting): boolean {
-    const runs = this.#runs.get(label) ?? { failed: 0, passed: 0 };
-    this.#runs.set(label, runs);
+    const runs = this.#runs.getOrInsert(label, { failed: 0, passed: 0 });
     if (sighting.outcome !== 'same') {
       if (sighting.outcome === 'absent') runs.passed++;
       this.#wear.set(label, (this.#wear.get(label) ?? 0) + (sighting.outcome === 'absent' ? 1 : WEAR_OF_INVALID) / worth);

@@ -23,8 +23,7 @@ export class NewExceptions {
       const key = makeKey(logged);
       // The times of log lines are rounded.
       if (this.#healthy.has(key) || logged.countBefore > 0 || logged.firstMs < fault.startMs - 1) continue;
-      const entry = this.#seen.get(key) ?? { logged, rows: new Set<string>() };
-      this.#seen.set(key, entry);
+      const entry = this.#seen.getOrInsertComputed(key, () => ({ logged, rows: new Set<string>() }));
       entry.rows.add(rowId(row));
     }
   }

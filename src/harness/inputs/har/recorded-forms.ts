@@ -61,8 +61,7 @@ function addPage(pages: Map<string, Map<string, PageOffers[]>>, page: Visit, pos
   // The target does not depend on the controls, and a form may have thousands.
   const byTarget = Map.groupBy(all, ({ form, button }) => targetOf(requestOf({ ...form, controls: [] }, button)));
   for (const [target, offers] of byTarget) {
-    const byField = pages.get(target) ?? new Map<string, PageOffers[]>();
-    pages.set(target, byField);
+    const byField = pages.getOrInsertComputed(target, () => new Map<string, PageOffers[]>());
     const names = [...new Set(offers.map(({ form }) => form))].flatMap(fieldNamesOf);
     // An image button sends the coordinates of the click, under names that no control has.
     const ofImages = offers.flatMap(entriesOfButton).map(([name]) => name);

@@ -80,9 +80,7 @@ export class ResponseIndex {
 }
 
 export function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+  lists.getOrInsert(key, []).push(item);
 }
 
 interface JsonPaths {

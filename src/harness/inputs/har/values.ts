@@ -124,9 +124,7 @@ export class Values {
           .replaceAll(/([a-z])([A-Z])/g, '$1_$2')
           .replaceAll(/[^A-Za-z\d]+/g, '_')
           .replaceAll(/^_|_$/g, '');
-    const variable = this.variables.get(value) ?? this.#variableNames.take(`FLOW_${words.toUpperCase() || 'VALUE'}`);
-    this.variables.set(value, variable);
-    return variable;
+    return this.variables.getOrInsertComputed(value, () => this.#variableNames.take(`FLOW_${words.toUpperCase() || 'VALUE'}`));
   }
 
   isSecret(name: string, value: string): boolean {
@@ -165,8 +163,7 @@ export class Values {
 
   /** Returns the latest response so far from which the flow can read a value. No response is tried twice. */
   #findLatest(sightings: readonly Sighting[]): Search['found'] {
-    const search = this.#searches.get(sightings) ?? { tried: 0 };
-    this.#searches.set(sightings, search);
+    const search = this.#searches.getOrInsert(sightings, { tried: 0 });
     const from = search.tried;
     while ((sightings[search.tried]?.position ?? Infinity) < this.#steps.size) search.tried++;
     for (const sighting of sightings.slice(from, search.tried).toReversed()) {
@@ -214,9 +211,7 @@ export class Values {
       visit.url.pathname.split('/').findLast((part) => /^[a-z][a-z_-]{0,19}$/i.test(part) && !this.#repeatsSecret(part)) ??
       'first';
     const stem = word.toLowerCase().replaceAll(/[_-]+(.?)/g, (_, letter: string) => letter.toUpperCase());
-    const reply = this.replies.get(visit) ?? this.#replyNames.take(`${stem}Reply`);
-    this.replies.set(visit, reply);
-    return reply;
+    return this.replies.getOrInsertComputed(visit, () => this.#replyNames.take(`${stem}Reply`));
   }
 }
 

@@ -74,8 +74,7 @@ export class SingleOperations {
     const { kind, maxOperations, durationMs, timeoutMs } = order;
     const load = players.drivers.loads?.[kind.load];
     if (load === undefined) return { timesMs: [], codes: [] };
-    const plan = this.#plans.get(kind.load) ?? makePlan(kind.load, load, players);
-    this.#plans.set(kind.load, plan);
+    const plan = this.#plans.getOrInsertComputed(kind.load, () => makePlan(kind.load, load, players));
     const users = kind.isApart || operationNames(load.workload).length <= 1 ? countUsers(load, order.users) : 1;
     const endMs = this.#clock.now() + durationMs;
     const timesMs: number[] = [];

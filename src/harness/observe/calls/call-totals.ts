@@ -119,9 +119,7 @@ export class CallSums {
   #edgeOf(members: Edge): EdgeSums {
     const [from, to] = [this.#serviceOf(members.from), this.#serviceOf(members.to)];
     const key = `${from}\n${to}`;
-    const sums = this.#edges.get(key) ?? { from, to, connectionsOpened: 0, refusedReports: 0, unread: new Map() };
-    this.#edges.set(key, sums);
-    return sums;
+    return this.#edges.getOrInsertComputed(key, () => ({ from, to, connectionsOpened: 0, refusedReports: 0, unread: new Map() }));
   }
 
   /** Returns the totals with the slowest call and those with the largest time, for each pair of services. */

@@ -96,8 +96,7 @@ export class IdleProfile<Event extends TimedEvent> {
   /** Whether these events all keep the beat of a timer that makes `size` calls at a time, and that does so in the idle time too. */
   keepsBeat(events: readonly Event[], size: number): boolean {
     if (this.#heard.length < size || this.#all.length <= MIN_PERIODS * size) return false;
-    const onBeat = this.#onBeatBySize.get(size) ?? this.#findOnBeat(size);
-    this.#onBeatBySize.set(size, onBeat);
+    const onBeat = this.#onBeatBySize.getOrInsertComputed(size, () => this.#findOnBeat(size));
     return events.every((event) => onBeat.has(event));
   }
 

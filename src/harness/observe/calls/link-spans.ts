@@ -80,8 +80,10 @@ export class LinkSpans {
   }
 
   spanOf(call: Call, { traceId, spanId: parentSpanId }: SpanContext): ReceivedSpan {
-    const resource = this.#resources.get(call.member) ?? { 'service.name': call.from, 'service.instance.id': call.member };
-    this.#resources.set(call.member, resource);
+    const resource = this.#resources.getOrInsertComputed(call.member, () => ({
+      'service.name': call.from,
+      'service.instance.id': call.member,
+    }));
     return {
       traceId,
       spanId: cryptoIds.spanId(),

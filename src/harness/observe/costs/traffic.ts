@@ -22,9 +22,7 @@ export interface TrafficReading {
 export function addUpTraffic(counters: readonly DirectionCounters[], replicas: readonly string[]): Traffic {
   const traffic = new Map<string, MemberTraffic>();
   const totalsOf = (member: string): MemberTraffic => {
-    const totals = traffic.get(member) ?? { sentBytes: 0, sentMessages: 0, connections: 0, receivedBytes: 0, requestBytes: 0 };
-    traffic.set(member, totals);
-    return totals;
+    return traffic.getOrInsert(member, { sentBytes: 0, sentMessages: 0, connections: 0, receivedBytes: 0, requestBytes: 0 });
   };
   for (const { from, to, bytesIn, bytesForwarded, chunksIn, packets, connectionsTotal } of counters) {
     if (to === CLIENT) continue;

@@ -60,11 +60,9 @@ export class Activity {
   }
 
   executions({ service, process, kind, name }: Which): Execution[] {
-    const all = this.#executions.get(service) ?? this.#log.executionsOf(service, this.#originMs);
-    this.#executions.set(service, all);
+    const all = this.#executions.getOrInsertComputed(service, () => this.#log.executionsOf(service, this.#originMs));
     // Each route asks for each of its statements, so a search of all calls would take minutes in a large application.
-    const byName = this.#byName.get(service) ?? Map.groupBy(all, ({ work }) => work.name);
-    this.#byName.set(service, byName);
+    const byName = this.#byName.getOrInsertComputed(service, () => Map.groupBy(all, ({ work }) => work.name));
     return (name === undefined ? all : (byName.get(name) ?? [])).filter(
       ({ work }) => (process ?? work.process) === work.process && (kind ?? work.kind) === work.kind,
     );

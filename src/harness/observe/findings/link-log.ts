@@ -26,8 +26,7 @@ export class LinkLog implements ExecutionLog {
     return (this.#byService.get(service) ?? []).map((call, trace) => {
       const { member: process, kind, name, fromMs, toMs, error } = call;
       const key = `${process}\n${name}`;
-      const work = works.get(key) ?? { service, process, kind, name, fastestMs: Infinity };
-      works.set(key, work);
+      const work = works.getOrInsert(key, { service, process, kind, name, fastestMs: Infinity });
       if (error === undefined) work.fastestMs = Math.min(work.fastestMs, lengthOf(call));
       return { work, fromMs, toMs, trace, hasFailed: error !== undefined, call };
     });

@@ -140,9 +140,7 @@ export class Ledger {
   }
 
   #openTransaction(key: string, number: number | undefined): OpenTransaction {
-    const open = this.#transactions.get(key) ?? { number, writes: [] };
-    this.#transactions.set(key, open);
-    return open;
+    return this.#transactions.getOrInsert(key, { number, writes: [] });
   }
 
   /** @param end the call that decides. Without it, the fate is that of all open writes */

@@ -58,9 +58,7 @@ export class PatternTally {
     const isFull = (most: number) => this.#tallies.size >= most && !this.#tallies.has(`${level} ${pattern}`);
     if (isFull(MAX_PATTERNS)) pattern = `${pattern.split(' ').slice(0, -1).slice(0, 2).join(' ')} ${ANY}`.trim();
     if (isFull(2 * MAX_PATTERNS)) pattern = ANY;
-    let tally = this.#tallies.get(`${level} ${pattern}`);
-    if (tally === undefined)
-      this.#tallies.set(`${level} ${pattern}`, (tally = { pattern, level, example: [], countBefore: 0, times: [] }));
+    const tally = this.#tallies.getOrInsert(`${level} ${pattern}`, { pattern, level, example: [], countBefore: 0, times: [] });
     if (atMs < 0) tally.countBefore++;
     else if (tally.times.push(atMs) === 1) tally.example = lines;
   }

@@ -56,8 +56,7 @@ export function parseExposition(text: string | Iterable<string>): Family[] {
     if (sample === undefined)
       throw new ExpositionError(`a line is not in the Prometheus text format: ${JSON.stringify(line.slice(0, 120))}`);
     const { key, type, help } = familyOf(sample.name, declared);
-    let family = families.get(key);
-    if (family === undefined) families.set(key, (family = { name: key, type, help, samples: [] }));
+    const family = families.getOrInsert(key, { name: key, type, help, samples: [] });
     family.samples.push(sample);
   }
   return [...families.values()];

@@ -40,8 +40,7 @@ export class FirstValues {
 
   #takeNew({ name, samples }: Family): Sample[] {
     if (this.#count > MAX_SERIES) return [];
-    const known = this.#known.get(name) ?? new Set<string>();
-    this.#known.set(name, known);
+    const known = this.#known.getOrInsertComputed(name, () => new Set<string>());
     const added = samples.filter(({ labels }) => !known.has(labels));
     for (const { labels } of added) known.add(labels);
     this.#count += added.length;

@@ -29,15 +29,13 @@ export class FlowMetrics {
   requestEnded(request: Ended): void {
     const { load, operation } = request;
     const ofLoad = innerMap(this.#requests, load);
-    let count = ofLoad.get(operation);
-    if (count === undefined) ofLoad.set(operation, (count = this.#requestMeter(request)));
+    const count = ofLoad.getOrInsertComputed(operation, () => this.#requestMeter(request));
     count(request);
   }
 
   sampled(sample: Sample): void {
     const ofKind = innerMap(innerMap(this.#samples, sample.load), sample.kind);
-    let count = ofKind.get(sample.name);
-    if (count === undefined) ofKind.set(sample.name, (count = this.#sampleMeter(sample)));
+    const count = ofKind.getOrInsertComputed(sample.name, () => this.#sampleMeter(sample));
     count(sample.value);
   }
 
@@ -78,7 +76,5 @@ export class FlowMetrics {
 
 /** Returns the map under a key, which is created at its first use. Nested maps save building and hashing a key for each event. */
 function innerMap<Value>(maps: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
-  let inner = maps.get(key);
-  if (inner === undefined) maps.set(key, (inner = new Map<string, Value>()));
-  return inner;
+  return maps.getOrInsertComputed(key, () => new Map<string, Value>());
 }

@@ -124,9 +124,7 @@ interface Change {
 function changesOf(scrapes: readonly ScrapeLine[]): Map<number, Change[]> {
   const bySeries = new Map<number, Change[]>();
   const note = (series: number, change: Change) => {
-    const changes = bySeries.get(series);
-    if (changes === undefined) bySeries.set(series, [change]);
-    else changes.push(change);
+    bySeries.getOrInsert(series, []).push(change);
   };
   const present = new Set<number>();
   scrapes.forEach(({ took, changed = [], gone = [] }, scrape) => {

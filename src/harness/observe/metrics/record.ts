@@ -183,9 +183,7 @@ export class MetricsRecorder {
       this.#write({ series: [this.#familyOf(family), name, shownLabels(labels)] });
       this.#series.set(key, (series = this.#series.size));
     }
-    let state = target.present.get(series);
-    if (state === undefined) target.present.set(series, (state = { series, name, labels, value: undefined, atMs: 0 }));
-    return state;
+    return target.present.getOrInsert(series, { series, name, labels, value: undefined, atMs: 0 });
   }
 
   #familyOf({ name, type, help }: Family): number {

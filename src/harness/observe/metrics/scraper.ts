@@ -89,8 +89,7 @@ export class Scraper {
   /** Records metrics that a target pushed, as if they had been scraped. */
   pushed(target: TargetName, scrape: Scrape): void {
     if (this.#stopped) return;
-    const state = this.#pushing.get(target.instance) ?? this.#added(target);
-    this.#pushing.set(target.instance, state);
+    const state = this.#pushing.getOrInsertComputed(target.instance, () => this.#added(target));
     this.#record(state, scrape);
   }
 

@@ -63,11 +63,9 @@ export class SeriesReaders {
   }
 
   #samplesOf({ lines }: Histogram, series: Series): Sample[] {
-    let heads = this.#heads.get(series);
-    if (heads === undefined) {
-      heads = lines.map(({ metricName: name, labels }) => ({ name, labels: labelsText({ ...labels, ...series.labels }) }));
-      this.#heads.set(series, heads);
-    }
+    const heads = this.#heads.getOrInsertComputed(series, () =>
+      lines.map(({ metricName: name, labels }) => ({ name, labels: labelsText({ ...labels, ...series.labels }) })),
+    );
     const values = series.values();
     return heads.map(({ name, labels }, at) => ({ name, labels, value: String(values[at]), exemplar: undefined }));
   }

@@ -57,8 +57,7 @@ export class MemberSignals {
       for (const batch of metricsIn(body, format)) {
         const member = this.#memberOf(batch.resource);
         if (member === undefined) continue;
-        const metrics = this.#metrics.get(member) ?? new PushedMetrics();
-        this.#metrics.set(member, metrics);
+        const metrics = this.#metrics.getOrInsertComputed(member, () => new PushedMetrics());
         metrics.add(batch, atMs);
         const families = metrics.families();
         const isTooMuch = sum(families, ({ samples }) => samples.length) > MAX_SAMPLES;

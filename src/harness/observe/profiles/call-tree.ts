@@ -53,8 +53,7 @@ export class CallTree {
     for (const each of new Set(functions)) each.totalMs += ms;
     let callees = this.#roots;
     for (const each of functions.slice(0, DEEPEST)) {
-      const call = callees.get(each) ?? { function: each, ms: 0, callees: new Map() };
-      callees.set(each, call);
+      const call = callees.getOrInsertComputed(each, () => ({ function: each, ms: 0, callees: new Map() }));
       call.ms += ms;
       callees = call.callees;
     }
@@ -88,9 +87,7 @@ export class CallTree {
 
   #countedOf(named: ProfiledFunction): Counted {
     const key = `${named.name} ${named.file}:${named.line}`;
-    const counted = this.#functions.get(key) ?? { named, selfMs: 0, totalMs: 0 };
-    this.#functions.set(key, counted);
-    return counted;
+    return this.#functions.getOrInsert(key, { named, selfMs: 0, totalMs: 0 });
   }
 }
 

@@ -41,9 +41,10 @@ export class Repository {
   /** Returns the lines of a frame's file. Empty if it is not in the repository. */
   readLines({ file, isInRepository }: StackFrame): readonly string[] {
     if (file === undefined || isInRepository !== true) return [];
-    const lines = this.#lines.get(file) ?? attempt(() => readFileSync(join(this.#list().root, file), 'utf8').split('\n')) ?? [];
-    this.#lines.set(file, lines);
-    return lines;
+    return this.#lines.getOrInsertComputed(
+      file,
+      () => attempt(() => readFileSync(join(this.#list().root, file), 'utf8').split('\n')) ?? [],
+    );
   }
 
   #search({ path, bytes, service }: RunFile): string | undefined {

@@ -72,8 +72,10 @@ export class SystemProfiler implements MemberProfiling, AsyncDisposable {
       this.skip(member, refusal);
       return { folder: this.folder, variables: {} };
     }
-    const agents = this.#agents.get(member) ?? new MemberAgents(mkdtempSync(join(this.folder, 'member-')), clock, this.task);
-    this.#agents.set(member, agents);
+    const agents = this.#agents.getOrInsertComputed(
+      member,
+      () => new MemberAgents(mkdtempSync(join(this.folder, 'member-')), clock, this.task),
+    );
     const attached = agents.attach(program);
     this.sqlite?.watch(member, attached.folder);
     return attached;

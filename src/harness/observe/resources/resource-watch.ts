@@ -121,8 +121,7 @@ export class ResourceWatch {
     const all = members.length === 0 ? undefined : attempt(listWithPs);
     if (all === undefined) return;
     for (const { id, family } of members) {
-      const usage = this.#listed.get(id) ?? new ListedUsage();
-      this.#listed.set(id, usage);
+      const usage = this.#listed.getOrInsertComputed(id, () => new ListedUsage());
       this.#seriesOf(id, 'ps').add(wallMs, usage.read(family, all));
     }
     this.machine.push({ wallMs, ...listedMachineTimes() });

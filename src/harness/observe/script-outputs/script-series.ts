@@ -43,13 +43,12 @@ export class ScriptSeries {
       const isFull = series.size >= MAX_SERIES && !series.has(last.key);
       if (isFull) this.#onOverflow(name);
       const { labels, key } = isFull ? this.#toLabels(OVERFLOW) : last;
-      const totals = series.get(key) ?? {
+      const totals = series.getOrInsertComputed(key, () => ({
         labels,
         count: 0,
         value: 0,
         trend: kind.type === 'trend' ? new TrendBuckets() : undefined,
-      };
-      series.set(key, totals);
+      }));
       // Prometheus has times in seconds.
       const value = kind.contains === 'time' ? given / 1_000 : given;
       totals.count++;

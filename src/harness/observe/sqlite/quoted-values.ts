@@ -15,8 +15,7 @@ const wordsBySchema = new WeakMap<readonly string[], string>();
 /** Returns the statement with `?` for each text in double quotes that is not known to be a name. */
 export function maskQuotedValues({ sql, schema = [] }: StatementText): string {
   if (!sql.includes('"') || /^\s*(?:create|alter)\b[^;]*;?\s*$/i.test(sql)) return sql;
-  const definitions = wordsBySchema.get(schema) ?? schema.join(' ').toLowerCase();
-  wordsBySchema.set(schema, definitions);
+  const definitions = wordsBySchema.getOrInsertComputed(schema, () => schema.join(' ').toLowerCase());
   const isPlacedAsName = (token: string, at: number): boolean =>
     sql[at + token.length] === '.' || BEFORE_NAME.test(sql.slice(Math.max(0, at - LOOK_BEHIND), at));
   const names = new Set<string>();

@@ -129,8 +129,6 @@ export class SqliteCalls implements CallSource {
   }
 
   #findLabel(text: StatementText): CallLabel {
-    const label = this.#labelOf.get(text) ?? this.#labels.statement(maskQuotedValues(text), false);
-    this.#labelOf.set(text, label);
-    return label;
+    return this.#labelOf.getOrInsertComputed(text, () => this.#labels.statement(maskQuotedValues(text), false));
   }
 }

@@ -73,8 +73,7 @@ function gather({ name: family, samples }: Family): Map<string, Gathered> {
   const all = new Map<string, Gathered>();
   for (const { name, labels: text, value, exemplar } of samples) {
     const { labels, bound } = splitLabels(text);
-    let own = all.get(labels);
-    if (own === undefined) all.set(labels, (own = { buckets: [] }));
+    const own = all.getOrInsert(labels, { buckets: [] });
     if (!Number.isNaN(bound) && name.endsWith('_bucket')) own.buckets.push({ bound, below: numberOf(value), exemplar });
     else if (name === `${family}_count`) own.count ??= numberOf(value);
     else if (name === `${family}_sum`) own.sum ??= numberOf(value);

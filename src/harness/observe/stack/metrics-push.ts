@@ -80,14 +80,13 @@ export class MetricsPush {
   /** Returns the line of a target. A new line begins at `atMs`. */
   #findLine(scenario: string, target: TargetName, atMs: number): Line {
     const key = JSON.stringify([target.job, target.instance]);
-    const line = this.#lines.get(key) ?? {
+    const line = this.#lines.getOrInsertComputed(key, () => ({
       latest: { target, families: [], labels: { run: this.#run, scenario }, sinceMs: atMs - 1, atMs: Math.ceil(atMs) - 1 },
       isWaiting: false,
       sending: undefined,
       firstValues: new FirstValues(),
       sentAtMs: undefined,
-    };
-    this.#lines.set(key, line);
+    }));
     return line;
   }
 

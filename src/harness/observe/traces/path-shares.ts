@@ -96,9 +96,7 @@ function meanOf(candidates: readonly Tallied[]): Omit<CriticalPath, 'load' | 'ph
 function talliesOf(trace: AssembledTrace): Tallies {
   const tallies = new Map<PathPart, Tally>();
   const tallyOf = (label: PartLabel): Tally => {
-    const tally = tallies.get(label.part) ?? { label, share: 0, calls: 0, failedCalls: 0, callsMs: 0 };
-    tallies.set(label.part, tally);
-    return tally;
+    return tallies.getOrInsert(label.part, { label, share: 0, calls: 0, failedCalls: 0, callsMs: 0 });
   };
   for (const { span: _span, waitsFor: _, fromUs, toUs, ...label } of responseSteps(trace)) tallyOf(label).share += toUs - fromUs;
   const [root, totalUs] = [awaitedSpans(trace), sum([...tallies.values()], ({ share }) => share)];

@@ -30,8 +30,7 @@ export function receivedSpans(spans: readonly Span[], resource: ResourceAttribut
 /** Hides secrets in spans before they are stored or sent on. Spans that shared a resource object share its cleaned copy. */
 export function withoutSecrets(spans: readonly ReceivedSpan[]): ReceivedSpan[] {
   return spans.map((span) => {
-    const resource = shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);
-    shownResources.set(span.resource, resource);
+    const resource = shownResources.getOrInsertComputed(span.resource, () => attributesWithoutSecrets(span.resource));
     return { ...spanWithoutSecrets(span), resource };
   });
 }

@@ -147,16 +147,12 @@ export class TraceSelection {
   }
 
   #stratumOf(load: string, phase: Phase): Stratum {
-    let phases = this.#strata.get(load);
-    if (phases === undefined) this.#strata.set(load, (phases = new Map()));
-    let stratum = phases.get(phase);
-    if (stratum === undefined) phases.set(phase, (stratum = { slowest: [], bands: new Map(), failed: new Map() }));
-    return stratum;
+    const phases = this.#strata.getOrInsertComputed(load, () => new Map());
+    return phases.getOrInsertComputed(phase, () => ({ slowest: [], bands: new Map(), failed: new Map() }));
   }
 
   #draw<Key>(reservoirs: Map<Key, Reservoir>, key: Key, operation: EndedOperation, most: number): void {
-    let reservoir = reservoirs.get(key);
-    if (reservoir === undefined) reservoirs.set(key, (reservoir = { items: [], seen: 0 }));
+    const reservoir = reservoirs.getOrInsert(key, { items: [], seen: 0 });
     const { items } = reservoir;
     reservoir.seen++;
     if (items.length < most && this.#places.size < this.#limits.candidates) {

@@ -26,9 +26,7 @@ const labels = new WeakMap<ReceivedSpan, PartLabel>();
 
 /** Returns the breakdown part for the self time of a span of the user's system. The time of its children is not included. */
 export function describeSpan(span: ReceivedSpan): PartLabel {
-  const label = labels.get(span) ?? labelOf(span);
-  labels.set(span, label);
-  return label;
+  return labels.getOrInsertComputed(span, () => labelOf(span));
 }
 
 function labelOf(span: ReceivedSpan): PartLabel {

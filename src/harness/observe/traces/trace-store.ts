@@ -138,8 +138,7 @@ export class TraceStore {
   }
 
   #wait(span: ReceivedSpan): void {
-    let trace = this.#waiting.get(span.traceId);
-    if (trace === undefined) this.#waiting.set(span.traceId, (trace = { spans: new Map(), bytes: 0 }));
+    const trace = this.#waiting.getOrInsertComputed(span.traceId, () => ({ spans: new Map(), bytes: 0 }));
     if (trace.spans.has(span.spanId)) return;
     const bytes = sizeOf(span);
     trace.spans.set(span.spanId, span);

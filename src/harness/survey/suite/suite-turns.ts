@@ -190,14 +190,13 @@ export class SuiteTurns implements SuiteTraffic {
 
   #findHabits({ name }: Route): RouteHabits {
     const key = this.#habits.has(name) || this.#habits.size < MAX_HABITS ? name : '';
-    const habits = this.#habits.get(key) ?? {
+    const habits = this.#habits.getOrInsertComputed(key, () => ({
       begun: 0,
       lastMs: 0,
       parked: 0,
       endedByStatus: new Map(),
       trailingCalls: new Set(),
-    };
-    this.#habits.set(key, habits);
+    }));
     return habits;
   }
 }

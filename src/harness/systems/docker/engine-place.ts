@@ -50,9 +50,7 @@ const places = new WeakMap<ContainerRuntimeClient, Promise<EnginePlace>>();
  * @throws LaunchError if the engine's host name cannot be resolved
  */
 export function enginePlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
-  const place = places.get(engine) ?? findPlace(engine).then((found) => shareWithTestcontainers(engine, found));
-  places.set(engine, place);
-  return place;
+  return places.getOrInsertComputed(engine, () => findPlace(engine).then((found) => shareWithTestcontainers(engine, found)));
 }
 
 /**

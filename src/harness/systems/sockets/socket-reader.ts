@@ -73,8 +73,7 @@ export class SocketReader {
     if ([...now].some((pid) => !this.#seenPids.has(pid))) this.#pids.clear();
     this.#seenPids = now;
     return Object.entries(families).map(([member, family]) => {
-      const pids = this.#pids.get(member) ?? membersOfFamily(family);
-      this.#pids.set(member, pids);
+      const pids = this.#pids.getOrInsertComputed(member, () => membersOfFamily(family));
       return [member, pids];
     });
   }

@@ -69,8 +69,7 @@ export async function readOn(client: LogClient, key: string, after: Offset | nul
     if (Array.isArray(records)) return records.map(recordFrom);
     throw new TypeError(`poll must resolve with a list of { offset, value }, not ${inspect(records, { depth: 0 })}`);
   }
-  const own = watches.get(client) ?? new Map<string, Watch>();
-  watches.set(client, own);
+  const own = watches.getOrInsertComputed(client, () => new Map<string, Watch>());
   let watch = own.get(key);
   if (watch?.isAt(after) !== true) {
     watch?.close();

@@ -156,9 +156,7 @@ const projects = new Map<string, ReadProject>();
 
 export function readOnce(system: ValidComposeFile, folder: string): ReadProject {
   const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.without, system.env, system.envFile]);
-  const project = projects.get(key) ?? readProject(system, folder);
-  projects.set(key, project);
-  return project;
+  return projects.getOrInsertComputed(key, () => readProject(system, folder));
 }
 
 /** Returns undefined if the file cannot be read, which the launch reports. */

@@ -18,9 +18,7 @@ const writableFolders = new Map<string, readonly string[]>();
 export function listWritableFolders(top: string): readonly string[] {
   // Only root writes to /usr, apart from /usr/local.
   if (top === '/usr') return listWritableFolders('/usr/local');
-  const found = writableFolders.get(top) ?? searchWritable(top);
-  writableFolders.set(top, found);
-  return found;
+  return writableFolders.getOrInsertComputed(top, () => searchWritable(top));
 }
 
 function searchWritable(top: string): string[] {
