@@ -9,9 +9,18 @@ export function attempt<T>(work: () => T): T | undefined {
   }
 }
 
+/** Returns undefined for text that is not JSON. */
+export function tryParseJson(text: string): unknown {
+  return attempt((): unknown => JSON.parse(text));
+}
+
+export function isJson(text: string): boolean {
+  return tryParseJson(text) !== undefined;
+}
+
 /** Parses JSON. Returns undefined unless the text is an object or array. */
 export function jsonObjectIn(text: string): Record<string, unknown> | undefined {
-  const value: unknown = attempt(() => JSON.parse(text));
+  const value = tryParseJson(text);
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
 }
 

@@ -2,7 +2,7 @@
 // known to be harmless, because no list of secret names is complete.
 
 import { existsSync } from 'node:fs';
-import { attempt } from './attempt.ts';
+import { attempt, tryParseJson } from './attempt.ts';
 import { hidePathTokens } from './path-tokens.ts';
 import { HIDDEN, MAX_SECRETS, rememberLoadSecret } from './secrets.ts';
 import { isSecretName } from './secret-names.ts';
@@ -145,7 +145,7 @@ export function shownBody(body: string, onSecret: OnSecret = ignore): string {
     if (onSecret !== ignore) reportSecretsOfBody(body, onSecret);
     return hide('', body, onSecret);
   }
-  const data = parsed(body);
+  const data = tryParseJson(body);
   if (data === undefined) return shownText(body, onSecret);
   const kept = JSON.stringify(shownData(data, onSecret));
   return kept === JSON.stringify(data) ? body : kept;
@@ -153,7 +153,7 @@ export function shownBody(body: string, onSecret: OnSecret = ignore): string {
 
 /** Reports the secrets that `shownBody` hides. Of those without a secret name, it reports only as many as can be remembered. */
 function reportSecretsOfBody(body: string, onSecret: OnSecret): void {
-  const data = parsed(body);
+  const data = tryParseJson(body);
   if (data === undefined) return void shownText(body, onSecret);
   const found = new Set<string>();
   const report: OnSecret = (secret, name) => {
@@ -278,8 +278,4 @@ export function secretsOfRequest(
 
 export function decoded(text: string): string {
   return attempt(() => decodeURIComponent(text.replaceAll('+', ' '))) ?? text;
-}
-
-function parsed(body: string): unknown {
-  return attempt((): unknown => JSON.parse(body));
 }

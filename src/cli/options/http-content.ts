@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { attempt } from '../../runtime/attempt.ts';
+import { isJson } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, encodingOf } from '../../runtime/saved-text.ts';
 import { withHeaders } from '../../harness/workloads/http/options.ts';
@@ -177,8 +177,4 @@ function read(flag: string, word: string): Promise<Buffer> {
 function contentTypeOf(body: Buffer): string {
   if (!isUtf8(body)) return 'application/octet-stream';
   return isJson(decodeSavedText(body)) ? 'application/json' : FORM;
-}
-
-function isJson(text: string): boolean {
-  return attempt((): unknown => JSON.parse(text)) !== undefined;
 }

@@ -11,7 +11,8 @@ import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { Fault } from '../../../src/harness/scenario/scenario.ts';
 import { type AssembledTrace, SpanChildren, spanTitle } from '../../../src/harness/observe/traces/assembly.ts';
 import { kindOf, type ReceivedSpan } from '../../../src/harness/observe/traces/received-span.ts';
-import { assembleAll, readTraces } from '../../../src/harness/observe/traces/trace-file.ts';
+import { assemble } from '../../../src/harness/observe/traces/assembly.ts';
+import { readTraces } from '../../../src/harness/observe/traces/trace-file.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { closeNow, listen } from '../../../src/runtime/listen.ts';
 import { type SpanName, SPANS } from '../../../src/telemetry/catalogue.ts';
@@ -66,10 +67,8 @@ async function run(options: {
   const printed = running.out() + running.err();
   const kept = async () => {
     const spans = await readTraces(join(results, only, traces?.file ?? 'no file of traces'));
-    return assembleAll(
-      spans,
-      (traces?.list ?? []).map(({ traceId }) => traceId),
-    );
+    const kept = (traces?.list ?? []).filter(({ traceId }) => spans.has(traceId));
+    return kept.map(({ traceId }) => assemble(traceId, spans.get(traceId)));
   };
   return { code, id: only, result, traces, printed, kept };
 }

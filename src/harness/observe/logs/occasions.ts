@@ -1,5 +1,6 @@
 // Finds the faults, failures and slow periods of a run, and decides whether a log pattern coincides with one of them.
 
+import { firstWhere } from '../../../runtime/bisect.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import type { LogOccasion } from '../../result/parts/members.ts';
 import type { FaultWindow, Second } from '../../result/schema.ts';
@@ -98,14 +99,5 @@ export function occasionFor(
 
 /** Counts the times from `fromMs` up to, but not including, `toMs`. `times` must be in ascending order. */
 function countBetween(times: readonly number[], fromMs: number, toMs: number): number {
-  const before = (ms: number): number => {
-    let [low, high] = [0, times.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((times[middle] as number) < ms) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  return before(toMs) - before(fromMs);
+  return firstWhere(times, (ms) => ms >= toMs) - firstWhere(times, (ms) => ms >= fromMs);
 }

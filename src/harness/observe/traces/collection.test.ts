@@ -14,7 +14,8 @@ import { encodeJson } from './otlp-json.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import type { EndedOperation } from './selection.ts';
 import { addWrite, TraceBuilder } from '../../../../bench/traces/trace-builder.ts';
-import { assembleAll, readTraces } from './trace-file.ts';
+import { assemble } from './assembly.ts';
+import { readTraces } from './trace-file.ts';
 
 let folder: string;
 let collection: TraceCollection;
@@ -166,10 +167,7 @@ describe('a collection', () => {
       '"service.instance.id","value":{"stringValue":"n2"}',
     );
     const read = await readTraces(path);
-    const all = assembleAll(
-      read,
-      traces.list.map(({ traceId }) => traceId),
-    );
+    const all = traces.list.filter(({ traceId }) => read.has(traceId)).map(({ traceId }) => assemble(traceId, read.get(traceId)));
     expect(all).toHaveLength(traces.kept);
     for (const { missing } of all) expect(missing).toEqual([]);
     const ids = [...read.values()].flat().map(({ traceId, spanId }) => traceId + spanId);

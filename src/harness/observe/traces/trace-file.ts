@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { writeWhole } from '../../result/storage/whole-file.ts';
-import { type AssembledTrace, assemble } from './assembly.ts';
+import type { AssembledTrace } from './assembly.ts';
 import { OtlpError } from '../otlp/otlp-error.ts';
 import { decodeJson } from '../otlp/encoding.ts';
 import { encodeJson } from './otlp-json.ts';
@@ -42,9 +42,4 @@ function spansOfLine(line: string, place: string): ReceivedSpan[] {
   } catch (error) {
     throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });
   }
-}
-
-/** Assembles the traces with these ids that the file contains. */
-export function assembleAll(traces: ReadonlyMap<string, readonly ReceivedSpan[]>, traceIds: readonly string[]): AssembledTrace[] {
-  return traceIds.filter((id) => traces.has(id)).map((id) => assemble(id, traces.get(id) ?? []));
 }

@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
-import { attempt } from '../../../runtime/attempt.ts';
+import { isJson } from '../../../runtime/attempt.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { AnswerRoom, AnswerTooLarge } from '../http/answer-limits.ts';
 import { INVALID_RESPONSE } from '../http/answer.ts';
@@ -234,8 +234,4 @@ export class EventStream {
     else if (doesCount && this.#error !== undefined && !isEndEvent(event)) this.#error = undefined;
     if (doesCount) this.#times.event();
   }
-}
-
-function isJson(text: string): boolean {
-  return attempt(() => JSON.parse(text) as unknown) !== undefined;
 }

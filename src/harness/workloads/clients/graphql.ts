@@ -1,6 +1,6 @@
 // Finds the errors that GraphQL servers report with the status 200.
 
-import { attempt } from '../../../runtime/attempt.ts';
+import { tryParseJson } from '../../../runtime/attempt.ts';
 import { peek } from '../../../runtime/peek.ts';
 import { findOperationName, MAX_BODY_BYTES } from '../../result/routes/find-operation.ts';
 
@@ -20,7 +20,7 @@ export function isGraphqlRequest(path: string, body: Buffer | undefined): boolea
   if (body === undefined)
     return path.includes('query=') && isCall(Object.fromEntries(new URLSearchParams(path.slice(path.indexOf('?')))));
   if (body.length > MAX_BODY_BYTES) return false;
-  return (body.includes('"query"') || body.includes('"operationName"')) && isCall(parseJson(body.toString()));
+  return (body.includes('"query"') || body.includes('"operationName"')) && isCall(tryParseJson(body.toString()));
 }
 
 function isCall(fields: unknown): boolean {
@@ -34,13 +34,13 @@ export function mentionsErrors(body: Buffer): boolean {
 
 /** Returns the first error of a response or of a batch of responses. Undefined if there is none. */
 export function findGraphqlError(body: string): string | undefined {
-  const json = parseJson(body);
+  const json = tryParseJson(body);
   return typeof json !== 'object' || json === null ? NOT_JSON : findFirstError([json].flat());
 }
 
 /** Whether a response has errors, with or without data. */
 export function hasGraphqlErrors(body: string): boolean {
-  return findFirstError([parseJson(body)].flat()) !== undefined;
+  return findFirstError([tryParseJson(body)].flat()) !== undefined;
 }
 
 /**
@@ -49,7 +49,7 @@ export function hasGraphqlErrors(body: string): boolean {
  */
 export function findGraphqlFailure(body: string): string | undefined {
   const lacksData = (response: unknown): boolean => Object.values(peek(response, 'data') ?? {}).every((field) => field === null);
-  return findFirstError([parseJson(body)].flat().filter(lacksData));
+  return findFirstError([tryParseJson(body)].flat().filter(lacksData));
 }
 
 function findFirstError(responses: readonly unknown[]): string | undefined {
@@ -57,8 +57,4 @@ function findFirstError(responses: readonly unknown[]): string | undefined {
   if (first === undefined) return undefined;
   const message = peek(first, 'message') ?? first;
   return typeof message === 'string' ? message : JSON.stringify(first);
-}
-
-function parseJson(text: string): unknown {
-  return attempt((): unknown => JSON.parse(text));
 }
