@@ -1,9 +1,11 @@
 // SQLite takes a text in double quotes for a value if no column has that name. Source: "Quirks, Caveats, and Gotchas In SQLite".
 
+import { compileSqlSearch } from '../../../telemetry/sql-values.ts';
+import { SQLITE_DIALECT } from './schema-copy.ts';
 import type { StatementText } from './statement-log.ts';
 
-/** Also matches strings and comments, so that the quotes in them are passed over. */
-const TOKEN = /'[^']*'?|--[^\n]*|\/\*.*?(?:\*\/|$)|(?:"[^"]*"?)+/gs;
+/** Matches strings, quoted names and comments. */
+const TOKEN = compileSqlSearch()(SQLITE_DIALECT);
 /** Only a name can follow these. */
 const BEFORE_NAME = /(?:\.|\b(?:as|from|join|into|update|table|index|view|on|exists|savepoint|release|to|with|recursive)\s)\s*$/i;
 const LOOK_BEHIND = 24;
@@ -13,8 +15,7 @@ const wordsBySchema = new WeakMap<readonly string[], string>();
 /** Returns the statement with `?` for each text in double quotes that is not known to be a name. */
 export function maskQuotedValues({ sql, schema = [] }: StatementText): string {
   if (!sql.includes('"') || /^\s*(?:create|alter)\b[^;]*;?\s*$/i.test(sql)) return sql;
-  const definitions = wordsBySchema.get(schema) ?? schema.join(' ').toLowerCase();
-  wordsBySchema.set(schema, definitions);
+  const definitions = wordsBySchema.getOrInsertComputed(schema, () => schema.join(' ').toLowerCase());
   const isPlacedAsName = (token: string, at: number): boolean =>
     sql[at + token.length] === '.' || BEFORE_NAME.test(sql.slice(Math.max(0, at - LOOK_BEHIND), at));
   const names = new Set<string>();
