@@ -21,7 +21,7 @@ export function checkFindings(application: Application, findings: readonly Findi
 }
 
 /** Removing a loop saves at most the time of its queries. */
-function checkLoop(application: Application, { headline'', sentence }: Finding, { requests }: Journal): Mistake[] {
+function checkLoop(application: Application, { headline, sentence }: Finding, { requests }: Journal): Mistake[] {
   const tables = listSteps(application).flatMap((step) =>
     step.kind === 'query' && namesTable(sentence, application, step.table) ? step.table : [],
   );
