@@ -26,6 +26,7 @@ function sample(traces, { endMs = 3_000, ...more } = {}) {
     {
       startedAt: new Date(500).toISOString(),
       traces: { list },
+      failures: [],
       statistics,
       phases: [
         { phase: 'warmup', startMs: -9, endMs: 0 },

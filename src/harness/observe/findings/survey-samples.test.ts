@@ -6,7 +6,7 @@ const route = { load: 'web', name: 'GET /a' };
 const sample = (computing, { open, p50 } = {}) =>
   listSurveySamples({
     survey: { routes: [route, { ...route, open, figures: { timeMs: range(100), computing: [computing] } }] },
-    requests: p50 && [{ load: 'web', name: 'GET', p50 }],
+    requests: p50 === undefined ? [] : [{ load: 'web', name: 'GET', p50 }],
   });
 
 test('a route that computes is a sample of one typical request', () => {

@@ -47,5 +47,8 @@ test.for([
     '60% of p99 has no known cause',
   ]),
 ])('the verdict (%#)', ([samples, { findings = [], notKnown = [], ...more }, explained, summary]) => {
-  expect(verdictOf({ traces, faults: [], ...more }, samples, { findings, notKnown }, false)).toEqual({ explained, summary });
+  expect(verdictOf({ traces, faults: [], loads: [], ...more }, samples, { findings, notKnown }, false)).toEqual({
+    explained,
+    summary,
+  });
 });

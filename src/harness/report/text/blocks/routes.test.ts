@@ -82,7 +82,7 @@ test('a run that ended after its survey has no totals, and its table keeps its h
     loads: [],
     steps: undefined,
     flows: [],
-    headline: undefined,
+    headline: [],
   });
   expect(screenOf(run)).toMatch(/alone .*queries.*\n {4}GET /);
 });

@@ -16,7 +16,7 @@ function step(operation: string, outcome: Outcome, count: number, phase: Phase =
 
 test('a step that failed is named, also when its flow caught every error', () => {
   const steps = [step('login', 'info', 20), step('buy', 'ok', 18), step('buy', 'fail', 2), step('pay', 'ok', 5)];
-  const groups = groupsOf({ statistics: [], steps });
+  const groups = groupsOf({ statistics: [], steps, loads: [] });
   expect(groups.map(({ label }) => label)).toEqual(['login (20 failed)', 'buy (2 failed)', 'pay']);
   expect(groups.map((group) => numbers(group, 'responseTime', groups).at(-1))).toEqual(['–', '2.00ms', '2.00ms']);
 });
@@ -38,10 +38,10 @@ test('an operation that always fails has a row, also in the warm-up and with a l
     step('pay', 'fail', 3, 'warmup'),
     step(long, 'info', 7),
   ];
-  const labels = groupsOf({ statistics }).flatMap(({ group, label }) => (group === 'operation' ? [label] : []));
+  const labels = groupsOf({ statistics, loads: [] }).flatMap(({ group, label }) => (group === 'operation' ? [label] : []));
   expect(labels).toEqual(['look', 'login (warmup)', 'pay (3 failed)', `${long} (7 failed)`]);
   for (const width of [72, 80, 120, 140]) {
-    const lines = terminalLines([latencySection(groupsOf({ statistics }), width)], styleOf(false), width);
+    const lines = terminalLines([latencySection(groupsOf({ statistics, loads: [] }), width)], styleOf(false), width);
     expect(lines.join('\n')).toContain('(7 failed)');
     expect(lines.filter((line) => line.length > width)).toEqual([]);
   }

@@ -4,7 +4,10 @@ import { redirectedLoads } from './redirects.ts';
 function sentences(...counts: number[]): string[] {
   const endings = counts.map((count, at) => ({ place: `/${'abcd'[at]}`, count }));
   const redirects = { followed: 100, requests: 100, endings };
-  return redirectedLoads({ network: [{ load: 'a', connections: 1, resent: 0, bytesSent: 0, bytesReceived: 0, redirects }] });
+  return redirectedLoads({
+    loads: [],
+    network: [{ load: 'a', connections: 1, resent: 0, bytesSent: 0, bytesReceived: 0, redirects }],
+  });
 }
 
 test.each([
