@@ -2,16 +2,16 @@
 
 import { expect, test } from 'vitest';
 import { BLOCKS } from './testing/examples.ts';
-import { expectCommandsToSucceed, expectPromisedOutput, makeReaderFolder } from './testing/follow-blocks.ts';
+import { findFailingCommands, makeReaderFolder, runBlockProgram } from './testing/follow-blocks.ts';
 import { printsOf } from './testing/pages.ts';
 import { followTutorial } from './testing/tutorial.ts';
 
 test.each(BLOCKS.filter((block) => printsOf(block).length > 0))('$place prints what its comments say', async (block) => {
-  await expectPromisedOutput(block, BLOCKS);
+  expect(await runBlockProgram(block, BLOCKS)).toEqual(printsOf(block));
 });
 
 test.each(BLOCKS.filter(({ marks }) => marks.includes('run')))('the commands of $place succeed', async (block) => {
-  await expectCommandsToSucceed(block, BLOCKS);
+  expect(await findFailingCommands(block, BLOCKS)).toEqual([]);
 });
 
 test('the tutorial works word for word', () => {

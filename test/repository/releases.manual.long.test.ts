@@ -12,8 +12,8 @@ import { loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { writeTree } from '../../src/harness/systems/packaging/testing/project.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { blockPath, findCompileErrors, inFolder, writeBlocks } from './testing/block-project.ts';
-import { expectCommandsToSucceed, expectPromisedOutput } from './testing/follow-blocks.ts';
-import { isModule, isScenario, printsOf, ROOT, readRepositoryFile } from './testing/pages.ts';
+import { findFailingCommands, runBlockProgram } from './testing/follow-blocks.ts';
+import { type Block, isModule, isScenario, printsOf, ROOT, readRepositoryFile } from './testing/pages.ts';
 import { readReleaseManual } from './testing/release-manual.ts';
 
 /** The checks that an upgrade step breaks on purpose: for each title, the words of that step in CHANGELOG.md. */
@@ -63,6 +63,14 @@ async function expectValidScenario(path: string, folder: string): Promise<void> 
   expect(await inFolder(join(project, folder), () => loadScenarios([path], project))).toHaveLength(1);
 }
 
+async function expectPromisedOutput(block: Block): Promise<void> {
+  expect(await runBlockProgram(block, manual.blocks)).toEqual(printsOf(block));
+}
+
+async function expectCommandsToSucceed(block: Block): Promise<void> {
+  expect(await findFailingCommands(block, manual.blocks)).toEqual([]);
+}
+
 function expectToParse([name, ...args]: readonly string[]): void {
   const command = commands.find((each) => each.name === name);
   if (command === undefined) throw new Error(`there is no command '${name}'`);
@@ -73,14 +81,13 @@ function expectToParse([name, ...args]: readonly string[]): void {
 }
 
 function* listBlockChecks(): Generator<ManualCheck> {
-  const { blocks } = manual;
-  for (const block of blocks) {
+  for (const block of manual.blocks) {
     const { place, file, marks } = block;
     if (isModule(block)) yield { title: `${place} compiles`, check: () => expectToCompile(blockPath(project, block)) };
     if (isScenario(block))
       yield { title: `${place} is valid`, check: () => expectValidScenario(blockPath(project, block), file) };
-    if (printsOf(block).length > 0) yield { title: `${place} prints`, check: () => expectPromisedOutput(block, blocks) };
-    if (marks.includes('run')) yield { title: `${place} succeeds`, check: () => expectCommandsToSucceed(block, blocks) };
+    if (printsOf(block).length > 0) yield { title: `${place} prints`, check: () => expectPromisedOutput(block) };
+    if (marks.includes('run')) yield { title: `${place} succeeds`, check: () => expectCommandsToSucceed(block) };
   }
 }
 
@@ -107,7 +114,7 @@ test.for(CHECKS.map((each) => [each.title, each] as const))('%s', async ([title,
   const step = BROKEN_ON_PURPOSE.get(title);
   if (step === undefined) return check();
   expect(readRepositoryFile('CHANGELOG.md')).toContain(step);
-  await expect(async () => check(), 'it is listed as broken on purpose').rejects.toThrow();
+  await expect(async () => check(), 'it is listed as broken on purpose').rejects.toBeInstanceOf(Error);
 });
 
 test('the stored manual has every kind of check, and those that are listed as broken', () => {

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 import { installed, windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 import { writeTree } from '../../../src/harness/systems/packaging/testing/project.ts';
-import { type Block, commandsIn, isSavedFile, printsOf, ROOT } from './pages.ts';
+import { type Block, commandsIn, isSavedFile, ROOT } from './pages.ts';
 
 /** Makes a folder in the project that has installed the package, until the end of the test. */
 export function makeReaderFolder(): string {
@@ -25,24 +25,26 @@ function saveFilesBeside({ file }: Block, manual: readonly Block[]): string {
   return folder;
 }
 
-/** Runs a program, and compares its output with its `// prints:` comments. `manual` has the blocks of all pages. */
-export async function expectPromisedOutput(block: Block, manual: readonly Block[]): Promise<void> {
+/** Runs a program, and returns the lines that it prints. `manual` has the blocks of all pages. */
+export async function runBlockProgram(block: Block, manual: readonly Block[]): Promise<string[]> {
   const cwd = saveFilesBeside(block, manual);
   const program = block.name ?? 'block.ts';
   writeTree(cwd, { [program]: block.text });
   const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
   const { stdout } = await promisify(execFile)(process.execPath, [program], { cwd, env, timeout: 100_000 });
-  expect(stdout.trimEnd().split('\n')).toEqual(printsOf(block));
+  return stdout.trimEnd().split('\n');
 }
 
-/** Runs the commands of a block beside two results. `manual` has the blocks of all pages. */
-export async function expectCommandsToSucceed(block: Block, manual: readonly Block[]): Promise<void> {
+/** Runs the commands of a block beside two results, and returns those that fail, with their output. `manual` has the blocks of all pages. */
+export async function findFailingCommands(block: Block, manual: readonly Block[]): Promise<string[]> {
   const cwd = saveFilesBeside(block, manual);
   for (const name of ['baseline', '20260101T000000Z-unversioned'])
     cpSync(join(ROOT, 'results/baseline'), join(cwd, 'results', name), { recursive: true });
   expect(commandsIn(block.text)).not.toEqual([]);
+  const failures: string[] = [];
   for (const args of commandsIn(block.text)) {
     const { code, out, err } = await windtunnelIn(cwd, args);
-    expect(code, `${args.join(' ')}\n${out}${err}`).toBe(0);
+    if (code !== 0) failures.push(`${args.join(' ')} ended with ${code}:\n${out}${err}`);
   }
+  return failures;
 }
