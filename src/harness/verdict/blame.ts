@@ -5,7 +5,7 @@ import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { isUnmeasured } from '../result/evidence.ts';
 import { reasonsFor } from './decide.ts';
-import { hasTooManyFailures } from './default-thresholds.ts';
+import { isBrokenByFailures } from './default-thresholds.ts';
 import { isLateness } from './lateness.ts';
 
 /** Doubts about the measurement. They never blame the system, whatever their exit code. */
@@ -43,5 +43,5 @@ export function spoilsOthers(doubt: Reason, scenario: ScenarioResult): boolean {
 function showsFailures(reason: Reason, { thresholds }: ScenarioResult): boolean {
   if (!blamesSystem(reason) || reason.kind === 'aborted' || reason.kind === 'script-stopped') return false;
   const result = reason.kind === 'threshold' ? thresholds[reason.threshold] : undefined;
-  return result === undefined || hasTooManyFailures(result);
+  return result === undefined || isBrokenByFailures(result);
 }

@@ -6,7 +6,7 @@ import type { Reason } from '../result/parts/reasons.ts';
 import type { LoadResult, ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
 import { judgeBackgroundWork } from './background-work.ts';
-import { hasTooManyFailures } from './default-thresholds.ts';
+import { isBrokenByFailures } from './default-thresholds.ts';
 import { doubtfulThresholds } from './doubtful-thresholds.ts';
 import { findSpoiled, isLateness } from './lateness.ts';
 import { findLimits } from './limits.ts';
@@ -124,7 +124,7 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
   const measured = scenario.thresholds.filter((result) => !isUnmeasured(result));
   const recovery = judgeRecovery(scenario, subjects, findLimits(measured));
   const unrecovered = recovery.flatMap((reason) => ('subject' in reason ? (reason.subject ?? []) : []));
-  const isKnown = scenario.thresholds.some(hasTooManyFailures);
+  const isKnown = scenario.thresholds.some(isBrokenByFailures);
   const own = subjects.flatMap((subject) => {
     const ofLoad = unrecovered.filter(({ load }) => load === subject.load);
     if (ofLoad.some(({ kind, name }) => kind === subject.kind && name === subject.name)) return [];

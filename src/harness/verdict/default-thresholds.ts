@@ -61,13 +61,13 @@ export function defaultThresholds(input: DefaultsInput): ThresholdResult[] {
   const resultsOf = (isQuiet: boolean): ThresholdResult[] =>
     defaults.flatMap((each) => (each.isQuiet === isQuiet ? [each.result] : []));
   const loud = resultsOf(false);
-  if ([...input.thresholds, ...loud].some(hasTooManyFailures)) return loud;
+  if ([...input.thresholds, ...loud].some(isBrokenByFailures)) return loud;
   const crossed = resultsOf(true).filter(({ passed }) => !passed);
   return [...loud, ...(crossed.length > 0 ? crossed : input.loads.flatMap((load) => missingSuccess(load, input)))];
 }
 
 /** Whether a threshold on failures or checks is known not to hold. */
-export function hasTooManyFailures(result: ThresholdResult): boolean {
+export function isBrokenByFailures(result: ThresholdResult): boolean {
   return !result.passed && result.undecided !== true && isAboutFailures(result);
 }
 

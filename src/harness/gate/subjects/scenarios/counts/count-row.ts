@@ -12,6 +12,9 @@ import type { Threshold } from '../../../lists/thresholds.ts';
 import { COUNT_MEASURE, nameOwnedRow, type RowOwner } from '../scenario-rows.ts';
 import { type CountedRoute, countRequests } from './counted-routes.ts';
 import type { Explanation, RouteCounter } from './route-counter.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import type { Call } from '../../../../observe/calls/call.ts';
+import type { GateCause } from '../../../../result/documents/causes.ts';
 
 export interface CountedOwner {
   readonly scenario: string;
@@ -31,6 +34,8 @@ export interface JudgedCounter {
   readonly hasOutlier: boolean;
 }
 
+/** A branch that fewer of BASE's requests take is unlikely to become HEAD's median by chance. */
+const USUAL_SHARE = 0.1;
 const BYTES = { measure: 'traffic', unit: 'bytes' } as const;
 const TIMER_REMEDY = 'Turn that timer or job off in the tested system, or move it to a service of its own.';
 const LOOP_REMEDY =
@@ -57,11 +62,29 @@ function explain(change: CountChange, counter: RouteCounter, counted: CountedOwn
     return counter.explain(each, base === head ? counted[base] : { ...counted[head], base: counted[base].base });
   };
   const explanation = explainAtEnds(change);
-  if (explanation?.causes === undefined || change.upper === undefined) return explanation;
-  // A call that is doubtful only in BASE looks new at the lower end.
-  const ofUpper = new Set(explainAtEnds(change.upper)?.causes?.map(({ name }) => name));
-  const causes = explanation.causes.filter(({ name }) => ofUpper.has(name));
-  return causes.length > 0 ? { ...explanation, causes } : explanation;
+  if (explanation?.causes === undefined) return explanation;
+  let { causes } = explanation;
+  const narrow = (isCause: (cause: GateCause) => boolean): void => {
+    if (causes.some(isCause)) causes = causes.filter(isCause);
+  };
+  if (change.upper !== undefined) {
+    // A call that is doubtful only in BASE looks new at the lower end.
+    const ofUpper = new Set(explainAtEnds(change.upper)?.causes?.map(({ name }) => name));
+    narrow(({ name }) => ofUpper.has(name));
+  }
+  if (change.head > change.base) narrow((cause) => !isUsualInBase(cause, counted));
+  return { ...explanation, causes };
+}
+
+/**
+ * The median of a query jumps by chance if it follows a miss of a cache, or a retry. So a count that BASE's requests often have too
+ * explains no rise. Among the unlike requests of a test suite, one is enough.
+ */
+function isUsualInBase({ name, unit, head }: GateCause, { low, isRepeated }: CountedOwner): boolean {
+  const { requests } = low.base;
+  const amountOf = (call: Call): number => (unit === 'rows' ? (call.rows ?? 0) : 1);
+  const alike = requests.filter(({ calls }) => sum(calls, (call) => (call.name === name ? amountOf(call) : 0)) >= head);
+  return alike.length > (isRepeated === true ? 0 : USUAL_SHARE * requests.length);
 }
 
 interface ExplainedChange extends CountChange, Omit<Explanation, 'isCertain'> {

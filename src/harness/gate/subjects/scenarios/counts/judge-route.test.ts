@@ -219,6 +219,15 @@ describe('repeats', () => {
     ).toEqual(['statements 0 10 undecided', 'repeated statements 0 9 slower']);
   });
 
+  test.for([
+    [2, ['new']],
+    [0, ['new', 'miss']],
+  ])('with %i misses of a cache in five requests of BASE, the causes are %j', ([misses, names]) => {
+    const base = [...sending(5 - misses, {}), ...sending(misses, { miss: 9 })];
+    const head = [...sending(2, { new: 40 }), ...sending(3, { new: 40, miss: 9 })];
+    expect(judge(base, head).changes[0].causes.map(({ name }) => name)).toEqual(names);
+  });
+
   test('a branch that both commits have is not blamed', () => {
     const side = (branch) => [...sending(20, {}), ...sending(12, branch)];
     expect(judge(side({ a: 9 }), side({ a: 9, b: 30 })).changes).toMatchObject([

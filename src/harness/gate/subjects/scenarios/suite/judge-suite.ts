@@ -18,8 +18,6 @@ import {
   withRequests,
 } from '../counts/counted-routes.ts';
 import { type CountContext, judgeRoute } from '../counts/judge-route.ts';
-import { sum } from '../../../../../runtime/sum.ts';
-import type { GateCause } from '../../../../result/documents/causes.ts';
 import { isFlagged, selectWorstOfEach } from '../counts/worst-rows.ts';
 import { MIN_FOR_TYPICAL } from '../../../../compare/figures/compare-counts.ts';
 
@@ -64,7 +62,7 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): CountR
     const ofEarly = new Set(judge(route, base.map(withoutLateCalls), head.map(withoutLateCalls)).map(({ id }) => id));
     return judge(route, base, head)
       .filter((row) => isFlagged(row) || ofEarly.has(row.id))
-      .map((row) => withoutUsualCauses(row.counted.isOpen === true ? { ...row, ...IN_DOUBT } : row, base));
+      .map((row) => (row.counted.isOpen === true ? { ...row, ...IN_DOUBT } : row));
   });
   return selectWorstOfEach(rows.filter((row) => !isChanceOfSize(row)));
 }
@@ -101,20 +99,6 @@ export function confirmRises(
     const alike = rises.flat().filter(({ id }) => id === subject.id);
     return alike.length === 1 ? [] : [alike.find(({ verdict }) => verdict === 'slower') ?? subject];
   });
-}
-
-/** The median of unlike requests jumps with one retry, so a count that some request of BASE has too explains no rise. */
-function withoutUsualCauses(subject: CountRow, base: readonly SingleRequest[]): CountRow {
-  const isUsual = ({ name, unit, head }: GateCause): boolean =>
-    base.some(
-      ({ calls }) =>
-        sum(
-          calls.filter((call) => call.name === name),
-          ({ rows = 0 }) => (unit === 'rows' ? rows : 1),
-        ) >= head,
-    );
-  const causes = subject.causes?.filter((each) => !isUsual(each)) ?? [];
-  return isFlagged(subject) && causes.length > 0 ? { ...subject, causes } : subject;
 }
 
 /** Returns the calls on each connection that the request has opened. */
