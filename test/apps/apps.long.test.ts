@@ -26,7 +26,7 @@ test.for(process.env['APPS']?.split(',') ?? USUAL_APPS)('%s', { timeout: 3_600_0
   expect(Object.values(logged).flat()).not.toEqual([]);
   for (const [route, statements] of Object.entries(logged)) {
     const { figures, open } = survey.routes.find((each) => each.name === route);
-    const { min, max } = figures.statements;
+    const { min, max } = figures.statements ?? { min: 0, max: 0 };
     const line = `${name}: ${route}: ${min} to ${max} statements in the survey, ${statements.length} in the log`;
     process.stdout.write(`${line}\n`);
     // A route that a job has met has a range, which must contain the true count.

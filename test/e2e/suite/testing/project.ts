@@ -47,7 +47,7 @@ export function makeProject(tests: string, user?: number) {
     const scenarios = (JSON.parse(json) as Partial<Run>).scenarios ?? [];
     const survey = scenarios.at(-1)?.survey;
     const queries = Object.fromEntries(
-      survey?.routes.map(({ name, figures }) => [name, [figures?.statements.min, figures?.statements.max]]) ?? [],
+      survey?.routes.map(({ name, figures }) => [name, [figures?.statements?.min, figures?.statements?.max]]) ?? [],
     );
     const output = (out + err).replaceAll(/\s+/g, ' ');
     return { code, output, json, scenarios, survey, queries, gate: JSON.parse(json) as Gate, folder: dirname(path ?? cwd) };
