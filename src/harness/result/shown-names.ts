@@ -59,7 +59,7 @@ export function showRow(
   return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
 }
 
-export type RouteContext = Partial<Pick<ScenarioResult, 'configuration' | 'routes'>>;
+export type RouteContext = Partial<Pick<ScenarioResult, 'routes'>>;
 
 /** A report asks for these names once for each load, and there may be thousands. */
 const fixedNames = new WeakMap<object, ReadonlyMap<string, string>>();

@@ -5,7 +5,7 @@ import { FEW_CALLS } from '../../observe/calls/loop-length.ts';
 import type { GateCause } from '../../result/documents/causes.ts';
 import type { RouteCount } from '../../result/documents/rows.ts';
 import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
-import { matchStatements } from './older-names.ts';
+import { matchStatements } from './match-statements.ts';
 
 export type CountedQuantity = RouteCount['quantity'];
 

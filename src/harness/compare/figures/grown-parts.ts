@@ -4,7 +4,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Growth } from '../../result/documents/growth.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { CriticalPath, PathShare, ScenarioResult } from '../../result/schema.ts';
-import { matchStatements } from './older-names.ts';
+import { matchStatements } from './match-statements.ts';
 
 const MAX_PARTS = 3;
 const MIN_OF_GROWTH = 0.1;

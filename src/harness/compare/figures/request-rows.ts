@@ -10,8 +10,6 @@ import type { RequestFigures, RequestTimes } from '../../result/parts/requests.t
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
 import { showFixedRequests, showRow } from '../../result/shown-names.ts';
 
-export { mergeTimes } from '../../result/statistics/merge-times.ts';
-
 interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'failed' | 'timed'> {
   readonly kind: 'request' | 'iteration' | 'step';
   /** Response times of the successes, in milliseconds. */

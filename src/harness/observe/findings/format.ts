@@ -4,7 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
 import { describeCode, listHottest } from '../../result/code-places.ts';
-import { listProfiles, type MemberProfile } from '../../result/parts/members.ts';
+import type { MemberProfile } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findUrlRoute } from '../../result/shown-names.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -47,9 +47,7 @@ export function failureWords(evidence: Evidence): string {
 }
 
 export function profileOf(result: ScenarioResult, service: string): MemberProfile | undefined {
-  return listProfiles(result)
-    .filter((each) => each.service === service)
-    .toSorted((a, b) => b.busyMs - a.busyMs)[0];
+  return (result.profiles ?? []).filter((each) => each.service === service).toSorted((a, b) => b.busyMs - a.busyMs)[0];
 }
 
 /** Whether --cpu-profile may work for a service in this language. An unknown language may be any of them. */

@@ -46,7 +46,6 @@ export const thresholdResult = z.strictObject({
   metric: z.string().describe('Such as response_time{phase:recovery}'),
   threshold: z.string().describe('Such as p(99)<500'),
   observed: z.number().optional().describe('Absent when nothing was measured; the threshold has then not passed'),
-  onlyWarns: z.literal(true).optional().describe('Never set'),
   isDefault: z.literal(true).optional().describe('A default threshold, which the scenario may replace'),
   script: metricKind
     .optional()

@@ -152,10 +152,6 @@ export const memberFields = {
   profiles: z.array(memberProfile).optional().describe('CPU profiles during the load; only with --cpu-profile'),
 };
 
-export function listProfiles({ profiles = [] }: { readonly profiles?: MemberProfile[] | undefined }): MemberProfile[] {
-  return profiles;
-}
-
 /** Whether a metric of `memberMetrics` comes from the language's runtime, not from the service's own code. */
 export function isOfRuntime(name: string): boolean {
   return /^(process|system|nodejs|v8js|go|c?python|jvm|ruby|dotnet|erlang)_/.test(name);

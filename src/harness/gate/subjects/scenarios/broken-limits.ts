@@ -33,7 +33,7 @@ export class BrokenLimits {
 
   /** Records a round of whole runs. Failures have figures of their own. */
   add(base: Pick<ScenarioResult, 'thresholds'>, head: Pick<ScenarioResult, 'thresholds'>): void {
-    for (const kept of base.thresholds.filter((each) => !isAboutFailures(each) && each.onlyWarns !== true)) {
+    for (const kept of base.thresholds.filter((each) => !isAboutFailures(each))) {
       const other = head.thresholds.find((each) => each.metric === kept.metric && each.threshold === kept.threshold);
       if (kept.observed === undefined || other?.observed === undefined || kept.undecided === true || other.undecided === true)
         continue;

@@ -17,7 +17,6 @@ import { type ComparedCpu, compareRouteCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
 import { makeId, askRoute } from '../../lists/listed-ids.ts';
-import { listProfiles } from '../../../result/parts/members.ts';
 import { isSameRoute } from '../../../result/routes/gate-names.ts';
 
 export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder' | 'trees'>;
@@ -114,7 +113,7 @@ async function compareProfiles(scenario: ScenarioExperiment, context: ExplainCon
     return result;
   };
   const head = await profile('head');
-  if (listProfiles(head).length === 0) {
+  if ((head.profiles ?? []).length === 0) {
     scenario.notes.add(
       'Nothing was profiled: --cpu-profile needs Node, Python or JVM services, or Go programs that serve pprof.',
     );

@@ -87,7 +87,7 @@ export async function judgeTrial(round: AsyncIterable<[Side, SideRound]>, accept
   return { base: findFailure('base'), head, failsMoreInHead: hasRisen || head !== undefined };
 }
 
-function failsOnlyIn(routes: readonly RouteId[], { requests = [] }: ScenarioResult): boolean {
+function failsOnlyIn(routes: readonly RouteId[], { requests }: ScenarioResult): boolean {
   const failing = requests.filter(({ load, name, failed }) => load !== undefined && name !== undefined && failed > 0);
   return (
     failing.length > 0 &&

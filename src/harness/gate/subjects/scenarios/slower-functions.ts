@@ -5,7 +5,6 @@ import { sum } from '../../../../runtime/sum.ts';
 import { selectLargest } from '../../../compare/figures/count-rule.ts';
 import { findGrownFunctions, type FunctionTime } from '../../../compare/figures/grown-functions.ts';
 import { listHottest } from '../../../result/code-places.ts';
-import { listProfiles } from '../../../result/parts/members.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 
@@ -15,7 +14,7 @@ const MIN_SHARE = 0.1;
 
 /** Returns the functions whose own time grew. A profile knows no routes, so the times are divided by all requests. */
 export function findSlowerFunctions(baseRun: ScenarioResult, headRun: ScenarioResult): GateCause[] {
-  const profiled = new Set(listProfiles(baseRun).map(({ service }) => service));
+  const profiled = new Set((baseRun.profiles ?? []).map(({ service }) => service));
   const after = listSelfTimes(headRun);
   const min = { factor: MIN_FACTOR, time: MIN_SHARE * sum(after, ({ time }) => time) };
   const causes = findGrownFunctions(listSelfTimes(baseRun), after, min).map(
@@ -32,11 +31,8 @@ export function findSlowerFunctions(baseRun: ScenarioResult, headRun: ScenarioRe
 }
 
 /** Lines and folders differ between the sides, so a function is known by its name and that of its file. */
-function listSelfTimes({
-  requests = [],
-  ...result
-}: ScenarioResult): (FunctionTime & Pick<GateCause, 'name' | 'service' | 'code'>)[] {
-  return listProfiles(result).flatMap((profile) =>
+function listSelfTimes({ requests, ...result }: ScenarioResult): (FunctionTime & Pick<GateCause, 'name' | 'service' | 'code'>)[] {
+  return (result.profiles ?? []).flatMap((profile) =>
     listHottest(profile).map(({ share, ...code }) => ({
       key: `${profile.service}\n${code.name}\n${basename(code.file ?? '')}`,
       time: (share * profile.busyMs) / (requests[0]?.count || 1),

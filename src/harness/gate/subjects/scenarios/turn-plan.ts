@@ -133,7 +133,7 @@ export function turnLengthMs({ loads }: ValidScenario): number {
 const SLICEABLE = { operationMs: 60, perSecond: 15, utilization: 0.8 };
 
 /** Whether a turn has shown that the operations are short and frequent enough to alternate in slices. */
-export function fitsSlices({ loads }: ValidScenario, { loads: played = [], requests = [], instrument }: ScenarioResult): boolean {
+export function fitsSlices({ loads }: ValidScenario, { loads: played, requests, instrument }: ScenarioResult): boolean {
   // In slices, a generator that limits the load would look half idle, and the run would not say so.
   if ((instrument.utilization ?? 0) > SLICEABLE.utilization) return false;
   const areShort = Object.entries(loads).every(([name, load]) => {

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { placeOf } from '../../../result/code-places.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import { listProfiles, type MemberProfile, type OwnFunction } from '../../../result/parts/members.ts';
+import type { MemberProfile, OwnFunction } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { FlameData } from '../client/chart-data.ts';
@@ -16,7 +16,7 @@ const MAX_FUNCTIONS = 10;
 const MAX_FILES = 6;
 
 export function profilePart(result: ScenarioResult, link: FileLink, number: number): Part {
-  return listProfiles(result)
+  return (result.profiles ?? [])
     .toSorted((a, b) => b.busyMs - a.busyMs)
     .map((profile) => oneProfile(profile, link, anchorOf(number, `profile-${profile.member}`)));
 }

@@ -8,7 +8,7 @@ import { RANK } from '../layout/fit-screen.ts';
 import { logTimesWords, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
 import { listHottest, placeOf } from '../../../result/code-places.ts';
-import { listProfiles, type OwnFunction } from '../../../result/parts/members.ts';
+import type { OwnFunction } from '../../../result/parts/members.ts';
 import { describeFlatProfile } from './flat-profile.ts';
 
 const MAX_FUNCTIONS = 3;
@@ -24,7 +24,7 @@ export function resourceTable(scenario: ScenarioResult): Table {
 }
 
 export function hottestSection(result: ScenarioResult): Section {
-  const profiles = listProfiles(result);
+  const profiles = result.profiles ?? [];
   const rows = profiles.flatMap((profile) =>
     listHottest(profile)
       .slice(0, MAX_FUNCTIONS)
@@ -51,7 +51,7 @@ export function memberLists(result: ScenarioResult, folder: string): List[] {
 
 function listHottestFunctions(result: ScenarioResult): Item[] {
   const items: Item[] = [];
-  for (const profile of listProfiles(result).toSorted((a, b) => b.busyMs - a.busyMs)) {
+  for (const profile of (result.profiles ?? []).toSorted((a, b) => b.busyMs - a.busyMs)) {
     const [flat, ...paragraphs] = describeFlatProfile(profile, result.memberResources);
     const [hottest] = listHottest(profile);
     if (flat !== undefined) items.push({ text: flat, paragraphs });

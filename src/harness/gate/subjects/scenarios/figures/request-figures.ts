@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../../runtime/sum.ts';
 import { HUGE } from '../../../../compare/rounds/gate-rule.ts';
-import { mergeTimes, type RequestRow, requestRows } from '../../../../compare/figures/request-rows.ts';
+import { type RequestRow, requestRows } from '../../../../compare/figures/request-rows.ts';
 import { tally } from '../../../../result/parts/subjects.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
 import { LatencyHistogram } from '../../../../result/statistics/histogram.ts';
@@ -10,6 +10,7 @@ import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { executorOf } from '../../../../workloads/executors/registry.ts';
 import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, nameTotal, TAIL, TIME } from './figure.ts';
 import type { GatedRoute } from '../../../../result/parts/routes.ts';
+import { mergeTimes } from '../../../../result/statistics/merge-times.ts';
 
 /** A request or a step of a load. */
 type Named = NonNullable<Figure['about']> & { readonly load: string; readonly part: string };
