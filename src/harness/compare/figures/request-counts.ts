@@ -2,12 +2,11 @@
 
 import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import type { RequestQuantity } from '../../result/documents/comparison.ts';
 import { unpackSamples } from '../../result/parts/samples.ts';
 import { compareSamples, describeRisen, findDirection } from './compare-samples.ts';
 import { countLimit, findCountCauses } from './count-rule.ts';
 import { countsOfRow, type IdentifiedRow, nameRow, type RecordedCount } from './row-figures.ts';
-import type { RecordedCountRow } from '../../result/documents/recorded-rows.ts';
+import type { RecordedCountRow, RequestQuantity } from '../../result/documents/recorded-rows.ts';
 import { unitOfQuantity } from '../../result/documents/trends.ts';
 
 /** Failures rose much if their share doubled and rose by `SOME_MORE` percentage points, or if it rose by `MUCH_MORE`. */

@@ -43,12 +43,11 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
   const countParts = (row: RowFigures): number => single.filter((each) => each.kind === row.kind && covers(row, each)).length;
   const hasOneLoad = new Set(single.flatMap(({ kind, load }) => (kind === 'request' ? [load] : []))).size < 2;
   const fixed = showFixedRequests(scenario);
-  const addPath = ({ load, name }: RowName): string | undefined => {
-    if (name === undefined) return undefined;
-    if (load !== undefined) return fixed.get(load);
-    return single.some((each) => each.name === name && fixed.has(each.load ?? '')) ? `all ${name}` : undefined;
-  };
+  // A fixed request is stored under its method, so the total of that name would join unlike routes.
+  const isTotalOfMethod = ({ load, name }: RowName): boolean =>
+    load === undefined && single.some((each) => each.name === name && fixed.has(each.load ?? ''));
   return all
+    .filter((row) => !isTotalOfMethod(row))
     .filter((row) => row.name !== undefined || (countParts(row) > 1 && (row.load === undefined || !hasOneLoad)))
     .map((row) => {
       const { kind, load, name, count, failed, timed, responseTime } = row;
@@ -63,7 +62,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
         timed,
         responseTime,
         label: `${isShared ? `${load}: ` : ''}${labelRow(row, scenario, single.length)}`,
-        labelWithPath: addPath(row),
+        labelWithPath: load === undefined || name === undefined ? undefined : fixed.get(load),
         cells: cells[kind].filter((cell) => covers(row, { load: cell.load, name: cell.operation })),
         route,
         notSeen: route && surveyed.get(routeKey(route))?.figures?.notSeen,

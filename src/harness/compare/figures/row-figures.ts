@@ -1,11 +1,10 @@
 // Selects the figures of each row that `compare` and `history` follow, and gives each an id.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { RequestQuantity } from '../../result/documents/comparison.ts';
 import type { StoredSamples } from '../../result/parts/samples.ts';
 import type { Phase, ScenarioResult } from '../../result/schema.ts';
 import { type RequestRow, requestRows } from './request-rows.ts';
-import type { RequestName } from '../../result/documents/recorded-rows.ts';
+import type { RequestName, RequestQuantity } from '../../result/documents/recorded-rows.ts';
 import { showUrlNumber } from '../../result/shown-names.ts';
 
 export const COMPARED_PERCENTILES = ['p50', 'p95', 'p99'] as const;
@@ -53,23 +52,14 @@ export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
   });
 }
 
-export function nameRow(row: RequestRow): RequestName {
-  const { label, labelWithPath } = row;
-  const total = findTotal(row);
-  const shown = showUrlNumber(labelWithPath ?? label);
+export function nameRow({ kind, load, name, label, labelWithPath }: RequestRow): RequestName {
+  const isOfAll = load === undefined && name === undefined;
   return {
-    part: total === 'method' || shown === 'all' ? `${shown} requests` : shown,
+    part: isOfAll && label === 'all' ? 'all requests' : showUrlNumber(labelWithPath ?? label),
     // Programs find a row of a comparison by `row`, so the path goes into a field of its own.
     stored: { row: label, ...(labelWithPath !== undefined && { label: labelWithPath }) },
-    ...(total && { total }),
+    isTotal: kind !== 'request' || name === undefined,
   };
-}
-
-function findTotal({ kind, load, name, labelWithPath }: RequestRow): RequestName['total'] {
-  if (kind !== 'request') return 'other';
-  if (name === undefined) return load === undefined ? 'all' : 'other';
-  // Loads that each send one fixed request have a total for each method.
-  return load === undefined && labelWithPath !== undefined ? 'method' : undefined;
 }
 
 export interface RecordedCount {

@@ -4,8 +4,7 @@
 // largest was 2.3. The factor for a verdict is set above that, to avoid false alarms.
 
 import { medianOf } from '../../../runtime/median.ts';
-import type { Quantity } from '../../result/documents/comparison.ts';
-import type { RecordedTimeRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
+import type { Quantity, RecordedTimeRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
 
 /** The verdicts 'slower' and 'faster' need the whole confidence interval of HEAD / BASE beyond this factor. */
 export const CLEARLY = 2.5;

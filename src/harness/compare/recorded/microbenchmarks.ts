@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
 import { medianOf as medianOfAll } from '../../../runtime/median.ts';
-import type { Allocation, CountComparison, Quantity } from '../../result/documents/comparison.ts';
+import type { Allocation, CountComparison } from '../../result/documents/comparison.ts';
 import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
 import { findSizedRatio, listSizedFigures, withoutNoise } from '../../result/parts/sized-benchmarks.ts';
 import type { Environment, Microbenchmark } from '../../result/schema.ts';
 import { countingFingerprintOf } from './environments.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
 import { CLOSELY, type Compared, relate } from './judge.ts';
-import type { RecordedTimeRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
+import type { Quantity, RecordedTimeRow, RecordedVerdict } from '../../result/documents/recorded-rows.ts';
 
 type Pair = readonly [base: Microbenchmark, head: Microbenchmark];
 

@@ -4,12 +4,12 @@
 import type { Figure } from '../../benchmarks/formats/figures.ts';
 import { makeCommonNames } from '../../benchmarks/formats/names.ts';
 import type { Recording } from '../../benchmarks/formats/recording.ts';
-import { COMPARISON_VERSION, type Comparison, type Quantity } from '../../result/documents/comparison.ts';
+import { COMPARISON_VERSION, type Comparison } from '../../result/documents/comparison.ts';
 import { byName, splitPairs } from './choose-results.ts';
 import { describeNoise } from './compare.ts';
 import { askAboutFiltered, askAboutTimes, concludeComparison } from './comparison-questions.ts';
 import { CLEARLY_WITHOUT_YARDSTICK, judge, relate } from './judge.ts';
-import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
+import type { Quantity, RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 import { nameBenchmarkFigure } from './microbenchmarks.ts';
 
 export function compareRecordings(base: Recording, head: Recording, filter = ''): Comparison {

@@ -1,6 +1,6 @@
 // Compares one scenario between two results: the rows of its requests, and the figures that have a single value per run.
 
-import type { Comparison, Quantity } from '../../result/documents/comparison.ts';
+import type { Comparison } from '../../result/documents/comparison.ts';
 import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
 import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { Question } from '../../result/parts/questions.ts';
@@ -16,7 +16,7 @@ import { mergeTimes } from '../../result/statistics/merge-times.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 import { alignRoutes } from './align-routes.ts';
 import { askAboutRequests } from './request-questions.ts';
-import type { RecordedCountRow, RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
+import type { Quantity, RecordedCountRow, RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
 export const SUCCESSES = 'successes';
 

@@ -2,12 +2,11 @@
 
 import { routeKey } from '../../observe/calls/call.ts';
 import { findSurveyCrowding } from '../../observe/findings/usage.ts';
-import type { Quantity } from '../../result/documents/comparison.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { judge, type MachineSpeed, relate } from './judge.ts';
 import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
-import type { RecordedVerdict, SurveyRow } from '../../result/documents/recorded-rows.ts';
+import type { Quantity, RecordedVerdict, SurveyRow } from '../../result/documents/recorded-rows.ts';
 
 /** A few cold requests do not resolve smaller times. */
 const NOISE_MS = 2;

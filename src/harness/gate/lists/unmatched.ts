@@ -18,7 +18,7 @@ export interface ListsInUse {
 type Unmatched = NonNullable<Gate['unmatched']>[number];
 
 export function findUnmatched(
-  { questions = [], subjects, counts, unused, scenarios = [], shard, status }: Omit<Gate, 'exit'>,
+  { questions, subjects, counts, unused, scenarios = [], shard, status }: Omit<Gate, 'exit'>,
   { thresholds = [], gaps = [], measured = [] }: ListsInUse,
 ): Unmatched[] {
   // Another shard, or the rest of the run, may have used the entry.

@@ -35,25 +35,6 @@ export const violation = z.strictObject({
 });
 export type ViolationPicture = z.infer<typeof violation>;
 
-const deprecated = (description: string) => ({ deprecated: true, description });
-
-/** Fields of version 0.1.0, which programs still read. */
-const earlierFields = deferred(() => ({
-  model: z.string().optional().meta(deprecated('Model in which a search looked for an order')),
-  partitions: count.optional().meta(deprecated('The same as counts.keys')),
-  operations: count.optional().meta(deprecated('Operations that the search was given')),
-  steps: count.optional().meta(deprecated('Steps of the search')),
-  lost: count.optional().meta(deprecated('The same as counts.lost')),
-  samples: z
-    .record(z.string(), z.array(z.unknown()).readonly())
-    .optional()
-    .meta(deprecated('Up to ten elements of a set that are lost, phantom, unexpected or duplicated')),
-  explanationParts: z
-    .union([z.array(z.string()), z.record(z.string(), z.unknown())])
-    .optional()
-    .meta(deprecated('What `explanation` was before it became text: lines, or the operations of a search. See `violations`')),
-}));
-
 const result = deferred(() =>
   z.strictObject({
     checker: z.string(),
@@ -63,7 +44,6 @@ const result = deferred(() =>
     satisfies: z.array(z.string()).optional().describe('Consistency models that hold, from the strongest'),
     explanation: z.string().optional().describe('Lines for people, when violated'),
     violations: z.array(violation),
-    ...earlierFields,
   }),
 );
 
@@ -83,7 +63,6 @@ export const checkedHistorySchema = deferred(() =>
       evidence: z
         .strictObject({ operations: count, succeeded: count, failed: count, unknown: count, keys: count })
         .describe('Counts on which the verdict is based. `keys` is 0 if no operation names a key'),
-      operations: count.optional().meta(deprecated('The same as evidence.operations')),
       durationMs: z.number().min(0),
       results: z.array(result),
     }),

@@ -20,7 +20,7 @@ export function toComparisonDocument({ requests, survey, cluster, ...comparison 
 }
 
 function storeTime(row: RecordedTimeRow): Stored<'measurements'> {
-  const { type: _type, part: _part, figure: _figure, total: _total, experiment, stored, isIncomparable, ...fields } = row;
+  const { type: _type, part: _part, figure: _figure, isTotal: _isTotal, experiment, stored, isIncomparable, ...fields } = row;
   return { name: experiment, ...stored, ...fields, verdict: isIncomparable === true ? 'incomparable' : TIME_WORDS[row.verdict] };
 }
 

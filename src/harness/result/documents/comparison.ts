@@ -2,11 +2,19 @@
 
 import { z } from 'zod';
 import { questions } from '../parts/questions.ts';
-import { cause, COUNTED_QUANTITIES } from './causes.ts';
+import { cause } from './causes.ts';
 import { growth } from './growth.ts';
 import { COST_UNITS } from '../parts/costs.ts';
 import { nodeFigure } from '../parts/node-figures.ts';
-import type { RecordedCostRow, RecordedCountRow, RecordedTimeRow, SurveyRow } from './recorded-rows.ts';
+import {
+  interval,
+  quantity,
+  type RecordedCostRow,
+  type RecordedCountRow,
+  type RecordedTimeRow,
+  requestQuantity,
+  type SurveyRow,
+} from './recorded-rows.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const COMPARISON_VERSION = 2;
@@ -28,16 +36,6 @@ const difference = z.strictObject({
   matters: z.enum(['little', 'some', 'much']).describe('How much of a difference between times it may explain'),
 });
 export type Difference = z.infer<typeof difference>;
-
-const interval = z.tuple([z.number().min(0), z.number().min(0)]);
-
-const quantity = z.strictObject({
-  value: z.number().min(0),
-  interval95: interval
-    .optional()
-    .describe('From order statistics within the one recording. Absent where there is one number only'),
-});
-export type Quantity = z.infer<typeof quantity>;
 
 const label = z.string().optional().describe('The name that reports show, if `row` lacks the path of its request');
 
@@ -70,9 +68,6 @@ const measurement = z.strictObject({
   verdict: z.enum(VERDICT_WORDS),
   reason: z.string().optional().describe('Why there is no clearer verdict'),
 });
-
-export const requestQuantity = z.enum(['failures', ...COUNTED_QUANTITIES]);
-export type RequestQuantity = z.infer<typeof requestQuantity>;
 
 const requestComparison = z.strictObject({
   scenario: z.string(),

@@ -1,18 +1,32 @@
 // The rows of `compare` and `history`, whose values were recorded in separate runs. With the gate's rows, they make one union.
 
+import { z } from 'zod';
 import type { COST_UNITS } from '../parts/costs.ts';
 import type { NodeFigure } from '../parts/node-figures.ts';
-import type { GateCause } from './causes.ts';
-import type { Quantity, RequestQuantity } from './comparison.ts';
-import type { GateRow, RowLabel, RowVerdict } from './rows.ts';
-import type { TrendUnit } from './trends.ts';
+import { COUNTED_QUANTITIES, type GateCause } from './causes.ts';
+import type { GateRow, MeasuredRow, RowLabel, RowVerdict } from './rows.ts';
+
+export const interval = z.tuple([z.number().min(0), z.number().min(0)]);
+
+export const quantity = z.strictObject({
+  value: z.number().min(0),
+  interval95: interval
+    .optional()
+    .describe('From order statistics within the one recording. Absent where there is one number only'),
+});
+export type Quantity = z.infer<typeof quantity>;
+
+export const requestQuantity = z.enum(['failures', ...COUNTED_QUANTITIES]);
+export type RequestQuantity = z.infer<typeof requestQuantity>;
+
+type RecordedUnit = Exclude<MeasuredRow['unit'], 'instructions'>;
 
 export type RecordedVerdict = Extract<RowVerdict, 'slower' | 'faster' | 'undecided' | 'same'>;
 
 interface RecordedFields extends RowLabel {
   readonly verdict: RecordedVerdict;
   readonly reason?: string | undefined;
-  readonly unit: TrendUnit;
+  readonly unit: RecordedUnit;
 }
 
 interface RecordedValues extends RecordedFields {
@@ -25,8 +39,8 @@ export interface RequestName {
   readonly part: string;
   /** The fields by which programs find the row in the JSON. */
   readonly stored: { readonly row: string; readonly label?: string };
-  /** Present if the row sums up all requests, those of one method, or others. */
-  readonly total?: 'all' | 'method' | 'other';
+  /** Whether the row spans several requests. */
+  readonly isTotal: boolean;
 }
 
 /** A time or a rate of a load, or a figure of a benchmark. */
@@ -35,7 +49,7 @@ export interface RecordedTimeRow extends Omit<RecordedFields, 'part'>, Partial<R
   readonly kind: 'microbenchmark' | 'scenario';
   /** The name of the figure in the JSON, and of its series in `history`. */
   readonly metric: string;
-  readonly unit: Exclude<TrendUnit, 'percent'>;
+  readonly unit: Exclude<RecordedUnit, 'percent'>;
   readonly better: 'lower' | 'higher';
   readonly base?: Quantity;
   readonly head?: Quantity;

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { ACCOUNT_KINDS, COST_FIGURES } from '../parts/costs.ts';
 import { storedSamples } from '../parts/samples.ts';
 import { questions } from '../parts/questions.ts';
-import { type RequestQuantity, requestQuantity } from './comparison.ts';
+import { requestQuantity, type RequestQuantity } from './recorded-rows.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const TRENDS_VERSION = 1;

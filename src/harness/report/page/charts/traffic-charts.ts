@@ -8,17 +8,13 @@ import { seriesStyle } from './shades.ts';
 import { labelLoad } from '../../text/load-labels.ts';
 
 /** Returns the chart of active users, with a line for each load if there are several. Empty if no user was seen. */
-export function userCharts(
-  { users = [], configuration, routes }: ScenarioResult,
-  points: readonly Point[],
-  group: number,
-): ChartData[] {
+export function userCharts({ users = [], routes }: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
   const peaks = (all: typeof users): number[] =>
     points.map(({ seconds }) => Math.max(...seconds.map((second) => sum(all, ({ counts }) => valueAt(counts, second)))));
   const total = peaks(users);
   if (points.length < 2 || !total.some(Boolean)) return [];
   const ofLoads = users.map((each, number) => ({
-    label: labelLoad(each.load, { configuration, routes }),
+    label: labelLoad(each.load, { routes }),
     ...seriesStyle(number + 1),
     values: peaks([each]),
   }));

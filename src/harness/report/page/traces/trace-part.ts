@@ -29,7 +29,7 @@ export interface TraceContext {
 const OUTSIDE: ReadonlySet<string | undefined> = new Set(['generator', 'network']);
 const MIN_OUTSIDE_SHARE = 0.5;
 
-export function pathPart({ traces, configuration, routes }: ScenarioResult): Part {
+export function pathPart({ traces, routes }: ScenarioResult): Part {
   if (traces === undefined) return undefined;
   // Without spans of the system, the bars would only divide the time among the generator, the network and `other`.
   const explains = (path: Pick<CriticalPath, 'phase' | 'shares' | 'exceptions'>): boolean =>
@@ -38,7 +38,7 @@ export function pathPart({ traces, configuration, routes }: ScenarioResult): Par
       path.shares.some(({ part, kind, share }) => part !== 'other' && (!OUTSIDE.has(kind) || share >= MIN_OUTSIDE_SHARE)));
   if (![...traces.criticalPaths, ...(traces.failedPaths ?? [])].some(explains)) return undefined;
   return markup`<section class="part"><h3>Where the time went <span class="note">from the scheduled start of a request to its end; each chart has its own scale</span></h3>
-${pathBars(traces, { configuration, routes })}</section>`;
+${pathBars(traces, { routes })}</section>`;
 }
 
 /** Shows the traces that `shownTraces` chose. The section is folded until a reader or a link opens it. */

@@ -26,7 +26,7 @@ import {
   verdictCounts,
 } from '../comparison/comparison-format.ts';
 import { type Change, changeSentence, changesTable } from '../comparison/change.ts';
-import { comparisonChanges, describeCount, findLeadingChange, omitRepeatedTotals } from '../comparison/comparison-changes.ts';
+import { comparisonChanges, describeCount, findLeadingChange } from '../comparison/comparison-changes.ts';
 import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from '../layout/block.ts';
 import { countsTable } from './counts.ts';
@@ -51,8 +51,7 @@ const TONES = { slower: 'bad', faster: 'good', same: 'faint', undecided: 'faint'
 /** Returns the report of a comparison. With `all`, it also lists the times and counts that did not change. */
 export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
   const comparison = plainDeep(original);
-  const listed = all ? comparison : omitRepeatedTotals(comparison);
-  const changes = comparisonChanges(listed);
+  const changes = comparisonChanges(comparison);
   const counts = comparison.counts.map(describeCount);
   const beyond = comparison.counts.some(({ tolerance }) => tolerance) ? ' beyond their tolerance' : '';
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
@@ -69,7 +68,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     { ...changesTable("the cluster's costs", ofCluster, ''), only: 'terminal' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     { ...changesTable('survey: one request alone', ofSurvey, ''), only: 'terminal' },
-    ...times(listed.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
+    ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
     {
       ...countsTable(comparison.counts, all),
       caption: `these counts do not vary between runs, so any increase${beyond} is a regression`,

@@ -47,7 +47,7 @@ const MAX_HEAD_WIDTH = 24;
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
 /** Returns the tables of where the time went. Empty if nothing was traced. */
-export function pathBlocks({ traces, configuration, routes }: ScenarioResult, width: number): Block[] {
+export function pathBlocks({ traces, routes }: ScenarioResult, width: number): Block[] {
   if (traces === undefined) return [];
   const { criticalPaths, failedPaths = [] } = traces;
   const all = [...criticalPaths, ...failedPaths];
@@ -59,7 +59,7 @@ export function pathBlocks({ traces, configuration, routes }: ScenarioResult, wi
     const ok = shownPhases(criticalPaths.filter((path) => path.load === load && BUCKETS_SHOWN.includes(path.bucket)));
     const failed = shownPhases(failedPaths.filter((path) => path.load === load && isNamed(path)));
     if (ok.length + failed.length === 0) continue;
-    if (loads.size > 1) blocks.push(paragraph(labelLoad(load, { configuration, routes }), { tone: 'faint' }));
+    if (loads.size > 1) blocks.push(paragraph(labelLoad(load, { routes }), { tone: 'faint' }));
     const okColumns = ok.map((path) => ({ ...path, head: path.bucket }));
     const failedColumns = failed.map((path) => ({ ...path, head: path.code }));
     blocks.push(...fitTables('', okColumns, width), sentenceList('-', pathNotes(okColumns)));

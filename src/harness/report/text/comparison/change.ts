@@ -7,14 +7,13 @@ import { sum } from '../../../../runtime/sum.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import { placeOf } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/rows.ts';
 import { formatCost } from '../../../result/parts/costs.ts';
 import { showFigure } from '../../../result/shown-names.ts';
 import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, unnamedColumn } from '../layout/block.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../layout/phrase.ts';
 import { planPhrase } from './plan-phrase.ts';
-import type { ComparedRow } from '../../../result/documents/recorded-rows.ts';
+import type { ComparedRow, RequestQuantity } from '../../../result/documents/recorded-rows.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
 const DIRECTIONS = ['worse', 'failed', 'accepted', 'open', 'better', 'small', 'none'] as const;

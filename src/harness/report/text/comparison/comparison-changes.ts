@@ -4,7 +4,7 @@ import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type CountComparison, perOperation } from '../../../result/documents/comparison.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS } from './change.ts';
 import { isIncomparable, looksDifferent, looksMuchSlower, nameRow, noteOnTime, ratioIntervalText } from './comparison-format.ts';
-import type { RecordedCountRow, RecordedRow, RecordedTimeRow, SurveyRow } from '../../../result/documents/recorded-rows.ts';
+import type { RecordedRow, RecordedTimeRow, SurveyRow } from '../../../result/documents/recorded-rows.ts';
 import { describeRow } from './describe-row.ts';
 
 const COUNT_DIRECTIONS = { more: 'worse', fewer: 'better', same: 'none', undecided: 'open' } as const;
@@ -54,24 +54,6 @@ function isWorthShowing(row: RecordedTimeRow): boolean {
 
 function isLargeInSurvey({ verdict, base, head }: SurveyRow): boolean {
   return verdict !== 'same' && Math.max(base, head) >= SHOWN_FACTOR * Math.min(base, head);
-}
-
-/** Leaves out the total of one method, such as 'all GET', where it has the figures of all requests. */
-export function omitRepeatedTotals(comparison: Comparison): Comparison {
-  const { measurements, requests = [] } = comparison;
-  return {
-    ...comparison,
-    measurements: keepDistinct(measurements, ({ experiment, base, head }) => [experiment, base?.value, head?.value].join()),
-    requests: keepDistinct(requests, ({ experiment, figure, base, head }) => [experiment, figure, base, head].join()),
-  };
-}
-
-function keepDistinct<Row extends RecordedTimeRow | RecordedCountRow>(
-  rows: readonly Row[],
-  figuresOf: (row: Row) => string,
-): Row[] {
-  const ofAll = new Set(rows.filter(({ total }) => total === 'all').map(figuresOf));
-  return rows.filter((row) => row.total !== 'method' || !ofAll.has(figuresOf(row)));
 }
 
 /** Returns the change that a comparison begins with: a count that rose, or else the largest, even if it is undecided. */

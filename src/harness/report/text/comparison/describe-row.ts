@@ -28,7 +28,7 @@ export function describeRow<Row extends ShownRow>(
     row,
     quantity: findQuantity(row),
     isCost: row.type === 'cost' || row.type === 'recorded cost' || (row.type === 'step' && row.isCost),
-    isTotal: isTotal(row),
+    isTotal: (row.type === 'timed' || row.type === 'recorded time' || row.type === 'recorded count') && row.isTotal === true,
     base: { value: base, text: formatSide(row, 'base', base) },
     head: { value: head, text: formatSide(row, 'head', head) },
     ratio,
@@ -77,11 +77,6 @@ function findQuantity(row: ShownRow): Change['quantity'] {
     default:
       return undefined;
   }
-}
-
-function isTotal(row: ShownRow): boolean {
-  if (row.type === 'timed') return row.isTotal === true;
-  return (row.type === 'recorded time' || row.type === 'recorded count') && row.total !== undefined;
 }
 
 function formatSide(row: ShownRow, side: 'base' | 'head', value: number | undefined): string {

@@ -186,13 +186,8 @@ test('loads of one fixed request each have their own queries', () => {
   };
   const { requests = [], uncounted } = asJson(compareRuns(withFixedLoads(1), withFixedLoads(21)));
   expect(requests.filter(({ verdict }) => verdict === 'more')).toMatchObject([{ label: 'GET /orders', base: 1, head: 21 }]);
-  expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(
-    new Set(['all', 'all GET', 'GET /orders', 'GET /price']),
-  );
+  expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(new Set(['all', 'GET /orders', 'GET /price']));
   expect(uncounted).toBeUndefined();
-  expect(renderComparison(compareRuns(withFixedLoads(1), withFixedLoads(1)), { ...TERMINAL, all: true })).toMatch(
-    /^ {2}all requests p50 [^]*^ {2}all GET requests p50 /m,
-  );
   const slower = renderComparison(compareRuns(withFixedLoads(1), withFixedLoads(1, 100)), TERMINAL);
   expect(new Set(slower.match(/all (GET )?requests/g))).toEqual(new Set(['all requests']));
 });

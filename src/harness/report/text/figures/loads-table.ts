@@ -8,10 +8,10 @@ import { findUrlRoute, theLoad } from '../../../result/shown-names.ts';
 import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
-export function loadsTable({ loads, configuration, routes }: ScenarioResult): Table {
+export function loadsTable({ loads, routes }: ScenarioResult): Table {
   const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
     {
-      text: quote(labelLoad(load, { configuration, routes })),
+      text: quote(labelLoad(load, { routes })),
       tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful',
     },
     formatCount(ok),

@@ -1,7 +1,14 @@
 // Pairs the single requests of both sides by route, and counts the totals of each request.
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
-import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
+import {
+  includeDoubtful,
+  isInDoubt,
+  MIN_REQUESTS,
+  type RequestTraffic,
+  type SingleRequest,
+  type TrafficAmount,
+} from '../../../../observe/calls/attribution.ts';
 import { type Call, isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { PlanBook } from '../../../../result/plans/statement-plan.ts';
@@ -9,7 +16,6 @@ import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import { addAsRoundTrips } from './unread-links.ts';
 
 export interface PassReading extends SurveyReading {
   readonly plans?: PlanBook | undefined;
@@ -30,6 +36,8 @@ export interface RouteSide {
 }
 
 export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
+
+export const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, growsPool: false };
 
 export function isMissed({ from, to }: Edge, { service }: LinkGap): boolean {
   return service === undefined || service === from || service === to;
@@ -89,6 +97,28 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
     base: inBase(key),
     head: inHead(key),
   }));
+}
+
+/** Counts calls that were read as if they were not, so that they can be compared with the other side's round trips. */
+function addAsRoundTrips(
+  unread: SingleRequest['unread'],
+  own: readonly Call[],
+  doubtful: readonly Call[],
+): Map<string, RequestTraffic> {
+  const all = new Map(unread);
+  const add = ({ roundTrips, bytes }: TrafficAmount, call: Call): TrafficAmount => ({
+    roundTrips: roundTrips + Number(call.isPipelined !== true),
+    bytes: bytes + call.requestBytes + call.responseBytes,
+  });
+  for (const call of own) {
+    const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
+    all.set(linkName(call), { ...traffic, ...add(traffic, call) });
+  }
+  for (const call of doubtful) {
+    const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
+    all.set(linkName(call), { ...traffic, doubtful: add(traffic.doubtful ?? NO_TRAFFIC, call) });
+  }
+  return all;
 }
 
 /** Returns the number of single requests on the side that has fewer. */

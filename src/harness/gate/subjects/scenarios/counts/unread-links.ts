@@ -9,37 +9,13 @@ import {
   type SingleRequest,
   type TrafficAmount,
 } from '../../../../observe/calls/attribution.ts';
-import type { Call } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { Edge } from '../../../../links/call-report.ts';
-import type { CountedRoute, PassReadings } from './counted-routes.ts';
+import { type CountedRoute, NO_TRAFFIC, type PassReadings } from './counted-routes.ts';
 import { type RouteCounter, selectRisen } from './route-counter.ts';
 
-const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, growsPool: false };
 /** The bytes of the same messages differ by less than this factor, however they are batched. */
 const SAME_BYTES = 1.1;
-
-/** Counts calls that were read as if they were not, so that they can be compared with the other side's round trips. */
-export function addAsRoundTrips(
-  unread: SingleRequest['unread'],
-  own: readonly Call[],
-  doubtful: readonly Call[],
-): Map<string, RequestTraffic> {
-  const all = new Map(unread);
-  const add = ({ roundTrips, bytes }: TrafficAmount, call: Call): TrafficAmount => ({
-    roundTrips: roundTrips + Number(call.isPipelined !== true),
-    bytes: bytes + call.requestBytes + call.responseBytes,
-  });
-  for (const call of own) {
-    const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
-    all.set(linkName(call), { ...traffic, ...add(traffic, call) });
-  }
-  for (const call of doubtful) {
-    const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
-    all.set(linkName(call), { ...traffic, doubtful: add(traffic.doubtful ?? NO_TRAFFIC, call) });
-  }
-  return all;
-}
 
 export function describeUnreadLink(link: Edge, { base, head }: PassReadings): string {
   const unread = [...head.unread, ...base.unread].find((each) => linkName(each) === linkName(link));
