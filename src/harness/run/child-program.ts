@@ -32,6 +32,7 @@ await serveOrder(async (order: RunOrder | PassOrder, folder) => {
 /** Resolves with the exit code. */
 async function runWhole(order: RunOrder, folder: string): Promise<number> {
   const { scenario, seed = freshSeed(), duration, warmup, system, results } = order;
+  // A run with a private network or simulated disks starts this program again in namespaces.
   allowRestart();
   if (!Number.isSafeInteger(seed) || seed < 0) throw new ScenarioError([`seed must be a whole number >= 0, not ${seed}`]);
   const loaded = await load(scenario, system?.kind === 'external' ? system : undefined);

@@ -107,6 +107,10 @@ function findRise({ best, lowest, highest }: RangeChanges, limitFor: LimitRule):
   return exceeds(best, limitFor) ? best : undefined;
 }
 
+/**
+ * Finds a rise that doubtful calls may or may not explain. With BASE at 1 to 9 queries and HEAD at 1 to 13, the four further calls
+ * may be the timer's or the route's. The worst case, 1 against 13, exceeds the limit, so the count stays open.
+ */
 function findOpenRise({ lowest, highest }: RangeChanges, samples: CountSamples, limitFor: LimitRule): CountChange | undefined {
   const ofHighest = highest && exceeds(highest, limitFor) ? { ...highest, isOpen: true } : undefined;
   // Among the requests of a test suite, most doubtful calls are those of other requests, so only like ends say anything.

@@ -39,13 +39,13 @@ export function findUnmatched(
       return { file, benchmark, ...(nearest !== undefined && { nearest }) };
     });
 
-  // A benchmark's further figures, such as its mean, have rows only if they have changed.
-  const withoutRow = unused.filter(({ benchmark }) => !ids.some((id) => benchmark.startsWith(`${id} `)));
+  // An entry such as 'a/b mean' is right if 'a/b' has a row, because a further figure has its own only if it has changed.
+  const doubtful = unused.filter(({ benchmark }) => !ids.some((id) => benchmark.startsWith(`${id} `)));
   return [
     ...selectUnmatched('thresholds.json', thresholds),
     ...selectUnmatched('accepted.json', gaps),
     // The report names every unused acceptance anyway, so only a suggestion is news.
-    ...selectUnmatched('accepted.json', withoutRow).filter(({ nearest }) => nearest !== undefined),
+    ...selectUnmatched('accepted.json', doubtful).filter(({ nearest }) => nearest !== undefined),
   ];
 }
 

@@ -27,11 +27,12 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
     statistics: { interval: ratioIntervalText(row.ratioInterval) },
     note: noteOnTime(row),
   }));
-  // The tail of a request is no news if a lower percentile has the same verdict, and rose about as much.
+  // The tail of a request is no news if a lower percentile has the same verdict, and rose about as much. Those come first.
   const isRepeated = ({ row, name, word, ratio = 1 }: (typeof times)[number], at: number): boolean =>
     row.part !== undefined &&
-    times.findIndex((each) => !each.isFolded && each.name === name && each.word === word && ratio < CLOSELY * (each.ratio ?? 1)) <
-      at;
+    times
+      .slice(0, at)
+      .some((lower) => !lower.isFolded && lower.name === name && lower.word === word && ratio < CLOSELY * (lower.ratio ?? 1));
   return [
     ...requests.map((row) => ({
       ...foldUnless(row.verdict !== 'same' || row.hasMoved === true, describe(row)),

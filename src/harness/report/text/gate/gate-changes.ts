@@ -39,7 +39,7 @@ export function gateChanges(gate: Gate): GateChange[] {
   return subjects.map((subject): GateChange => {
     const { kind, verdict, overtaken, suspected } = subject;
     const blocking = objections.get(questionKey(askAbout(subject)));
-    // A second benchmark that is probably worse is news, although the gate has stopped before its verdict.
+    // A regression has ended the measuring. A second benchmark that is probably worse is news, but a scenario's figures share causes.
     const isOvertaken = overtaken === true && (kind === 'scenario' || suspected !== true);
     const isBesideThePoint = verdict === 'undecided' && (blocking === undefined || (hasRegression && suspected !== true));
     return {

@@ -47,7 +47,7 @@ export function judgeCounter(counter: RouteCounter, counted: CountedOwner): Judg
   const samples = { ...toCountSamples(lowest, high === low ? lowest : counter.count(high)), isRepeated };
   const limitFor = findLimit(owner.asked, counter, counted, counter.defaultLimit);
   const compared = compareCount(samples, limitFor);
-  // A lower limit applies to few changes, so only an outlier beyond the usual one is worth further requests.
+  // A counter's own limit is stricter than that of its quantity. Only an outlier beyond the latter is worth further requests.
   const { hasOutlier } = counter.defaultLimit ? compareCount(samples, findLimit(owner.asked, counter, counted)) : compared;
   const { change } = compared;
   const explanation = change && explain(change, counter, counted);

@@ -85,7 +85,7 @@ function isOpen({ counted }: CountRow): boolean {
   return counted.isOpen === true;
 }
 
-/** Whether a row fails, or would if the doubtful calls were the route's own. */
+/** Whether a row fails, or would if the doubtful calls were the route's own. A `suspected` row would still lack samples. */
 function mayFail(row: CountRow): boolean {
   return isSlower(row) || (isOpen(row) && row.suspected !== true);
 }
