@@ -58,7 +58,7 @@ const WRITERS: Listing = {
 };
 
 const KEPT_FIELDS: Listing = {
-  'ids, and names from the scenario or the system': `* account added unreached untimed after before benchmark caller causedBy code columns count except figure method nearest forwardedTo from id load
+  'ids, and names from the scenario or the system': `* account added unreached untimed after before benchmark caller causedBy code columns count except experiment figure method nearest forwardedTo from id load
     loggedErrors member metric name node nodes operation operations part path peer profile profiled removed route scenario service subject table tables target
     threshold timed to type variables withMostCalls workload`,
   'paths and addresses':

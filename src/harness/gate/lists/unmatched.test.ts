@@ -42,7 +42,10 @@ test.for([
   [{}, 1],
 ])('only a whole gate reports an entry: %j', ([more, count]) => {
   expect(
-    findUnmatched({ status: 'complete', counts: [], unused: [], subjects: [], ...more }, { gaps: [{ benchmark: '*' }] }),
+    findUnmatched(
+      { status: 'complete', questions: [], counts: [], unused: [], subjects: [], ...more },
+      { gaps: [{ benchmark: '*' }] },
+    ),
   ).toHaveLength(count);
 });
 

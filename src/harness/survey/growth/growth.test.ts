@@ -196,7 +196,7 @@ describe('the gate', () => {
       await compare({ base: none, head: some }),
       await compare({ base: scan, head: (size) => ({ db: size > 10 ? 0 : 0.3 }) }),
     ];
-    expect([...rise.changes, ...fall.changes].map(({ first }) => first.ratio)).toEqual([undefined, undefined]);
+    expect([...rise.changes, ...fall.changes].map(({ ratio }) => ratio)).toEqual([undefined, undefined]);
     const accept = (ratio) => ({ acceptances: [{ benchmark: rise.changes[0].id, ratio, reason: 'a report' }] });
     expect([accept(10_000), accept(100), { minChange: 0.5 }].map((rules) => cannotPass(rise, rules))).toEqual([
       false,

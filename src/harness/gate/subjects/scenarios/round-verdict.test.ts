@@ -12,7 +12,7 @@ test.for([
   [[row('GET /a', 1), row('GET /b', 0), row(undefined, 1), { name: 'GET /a', failed: 1 }], true],
   [[row('GET /a', 1), row('GET /b', 1)], false],
   [[row('GET /a', 1, 'admin')], false],
-  [undefined, false],
+  [[], false],
 ])('the failures of %j are accepted: %s', ([requests, isAccepted]) => {
   expect(checkSide('head', makeResult({ ...TOO_MANY_FAILURES, requests }), accepted)).toBe(
     isAccepted ? undefined : `HEAD: ${MISSED}`,

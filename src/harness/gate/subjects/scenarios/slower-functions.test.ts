@@ -12,7 +12,7 @@ const profile = (service, folder, shares) => ({
 });
 
 test('a function is slower if its time for each request grew by half, and by a tenth of all', () => {
-  const base = { profiles: [profile('api', 'base', { merge: 0.1, render: 0.3 })] };
+  const base = { requests: [], profiles: [profile('api', 'base', { merge: 0.1, render: 0.3 })] };
   const head = {
     requests: [{ count: 2 }],
     profiles: [
