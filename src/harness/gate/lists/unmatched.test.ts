@@ -25,6 +25,8 @@ test.for([
     'GET /a counts',
     'GET /a p95',
     'GET /a CPU time of api',
+    'GET /a round trips to db',
+    '**/* repeated queries',
     'GET /a growth of rows',
     'shop jobs of worker rows',
     'shop links',
@@ -34,6 +36,14 @@ test.for([
   expect(findUnmatched(gate, { thresholds: [{ benchmark }], gaps: [{ benchmark }], measured: ['raft/vote'] })).toMatchObject(
     matches ? [] : ['thresholds.json', 'accepted.json'].map((file) => ({ file, benchmark })),
   );
+});
+
+test.for([
+  ['GET /a query', 'GET /a queries'],
+  ['**/* queris', '**/* queries'],
+  ['**/* Queries', '**/* queries'],
+])('a slip in the figure of %s gets the suggestion %s', ([benchmark, nearest]) => {
+  expect(findUnmatched(gate, { thresholds: [{ benchmark }] })).toEqual([{ file: 'thresholds.json', benchmark, nearest }]);
 });
 
 test.for([

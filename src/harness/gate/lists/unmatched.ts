@@ -1,9 +1,9 @@
 // Finds the entries of thresholds.json and accepted.json that name nothing in a gate, as after a typing error or a renaming.
 
 import { findNearestName } from '../../../runtime/did-you-mean.ts';
-import { GATED_QUANTITIES } from '../../result/documents/causes.ts';
+import { COUNTED_QUANTITIES } from '../../result/documents/causes.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { nameCount } from '../../result/shown-names.ts';
+import { showFigure } from '../../result/shown-names.ts';
 import { type Listed, listNames, parsePattern } from './list-pattern.ts';
 
 type Entries = readonly { readonly benchmark: string }[];
@@ -33,9 +33,12 @@ export function findUnmatched(
       const pattern = parsePattern(benchmark);
       const figures = pattern.isForFigures ? listPossibleFigures(benchmark) : [];
       const candidates = [...known, ...counted.flatMap((thing) => figures.map((figure) => ({ ...thing, figure })))];
-      if (candidates.some((each) => pattern.matches(each))) return [];
+      const hasMatch = (entry: string): boolean => candidates.some((each) => parsePattern(entry).matches(each));
+      if (hasMatch(benchmark)) return [];
       const names = candidates.flatMap((each) => listNames(each, pattern.isForFigures));
-      const nearest = findNearestName(benchmark, names);
+      // An entry with wildcards is near to no name, but another last word may make it match.
+      const reworded = figures.map((figure) => benchmark.replace(/\S+$/, () => showFigure(figure))).filter(hasMatch);
+      const nearest = findNearestName(benchmark, [...names, ...reworded]);
       return { file, benchmark, ...(nearest !== undefined && { nearest }) };
     });
 
@@ -51,14 +54,7 @@ export function findUnmatched(
 
 /** A count has a question only if it has changed, and a gate of counts has no times. An entry for these figures is still right. */
 function listPossibleFigures(entry: string): string[] {
-  const service = entry.slice(entry.lastIndexOf(' ') + 1);
-  const growth = /growth of .+/.exec(entry) ?? [];
-  return [
-    ...GATED_QUANTITIES.map((each) => nameCount(each, service)),
-    `CPU time of ${service}`,
-    ...growth,
-    'p50',
-    'p95',
-    'failures',
-  ];
+  // These figures end with a service or a series, which the gate may not have seen.
+  const open = /(?:growth of .+|(?:CPU time of|round trips to|bytes to and from) \S+)$/.exec(entry) ?? [];
+  return [...COUNTED_QUANTITIES, 'repeated statements', 'repeated calls', ...open, 'p50', 'p95', 'failures'];
 }
