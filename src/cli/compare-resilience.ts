@@ -10,7 +10,7 @@ import { renderForTerminal } from '../harness/report/text/layout/terminal-render
 import { readChecked } from '../harness/result/storage/checked-json.ts';
 import { storedResilienceSchema } from '../harness/result/storage/migrations/resilience.ts';
 import { findRun } from '../harness/result/storage/find.ts';
-import { RESILIENCE_FILE, RESILIENCE_FOLDER } from '../harness/result/documents/resilience.ts';
+import { RESILIENCE_FILE, RESILIENCE_FOLDER, RESILIENCE_VERSION } from '../harness/result/documents/resilience.ts';
 import { flag, type Invocation, type OptionSpec, text, type TextSpec } from './command.ts';
 import { UsageError } from '../runtime/exit-code.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
@@ -35,7 +35,7 @@ export async function compareMatrices(
     throw new UsageError('results of windtunnel resilience are compared two at a time, and without --html');
   const read = async (spec: string) => {
     const path = await findRun(spec, join(root, RESILIENCE_FOLDER), { clock: systemClock, file: RESILIENCE_FILE });
-    return readChecked(path, storedResilienceSchema, 'result of windtunnel resilience');
+    return readChecked(path, storedResilienceSchema, 'result of windtunnel resilience', RESILIENCE_VERSION);
   };
   const comparison = compareResilience(await read(base), await read(head));
   const blocks = resilienceComparisonBlocks(comparison);

@@ -7,7 +7,7 @@ import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
 import { renderGatePage } from '../report/page/gate-page.ts';
 import { readChecked } from '../result/storage/checked-json.ts';
 import { createResultFolder } from '../result/storage/files.ts';
-import { type Gate, GATE_FILE, gateSchema } from '../result/documents/gate.ts';
+import { type Gate, GATE_FILE, GATE_VERSION, gateSchema } from '../result/documents/gate.ts';
 import { layOut } from '../result/storage/layout.ts';
 import { writeWhole } from '../result/storage/whole-file.ts';
 import type { GateOutcome } from './prepared-gate.ts';
@@ -43,5 +43,5 @@ export async function listGates(results: string): Promise<string[]> {
 
 /** @throws ResultError naming the file and the field that does not fit */
 export function readGate(path: string): Promise<Gate> {
-  return readChecked(path, storedGateSchema, 'gate');
+  return readChecked(path, storedGateSchema, 'gate', GATE_VERSION);
 }

@@ -8,20 +8,33 @@ import { ResultError } from './error.ts';
 /**
  * Reads a JSON file, and validates it.
  * @param what the kind of content, for messages, such as 'gate'
- * @throws ResultError missing, unreadable, empty, truncated, not-json or invalid
+ * @param version the document's current `schemaVersion`, if it has one
+ * @throws ResultError missing, unreadable, empty, truncated, not-json, newer-schema or invalid
  */
-export async function readChecked<T>(path: string, schema: z.ZodType<T>, what: string): Promise<T> {
+export async function readChecked<T>(path: string, schema: z.ZodType<T>, what: string, version = Infinity): Promise<T> {
   const text = await readSavedText(path).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT') throw new ResultError('missing', `no ${what} at ${path}: correct the path`, { cause });
     throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}. Name a file that you may read`, {
       cause,
     });
   });
-  const checked = schema.safeParse(parseJson(text, path));
+  const document = parseJson(text, path);
+  refuseNewerVersion(document, version, path);
+  const checked = schema.safeParse(document);
   if (checked.success) return checked.data;
   throw new ResultError(
     'invalid',
     `${path} is not a valid ${what}: ${problems(checked.error)}. Correct those fields, or make the file again`,
+  );
+}
+
+/** @throws ResultError newer-schema if a later release has written the document */
+export function refuseNewerVersion(document: unknown, known: number, file: string): void {
+  const { schemaVersion: version } = (document ?? {}) as { schemaVersion?: unknown };
+  if (typeof version !== 'number' || version <= known) return;
+  throw new ResultError(
+    'newer-schema',
+    `${file} has schema version ${version}, and this Windtunnel reads version ${known}: update Windtunnel`,
   );
 }
 

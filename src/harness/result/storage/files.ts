@@ -3,7 +3,7 @@
 import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSavedText } from '../../../runtime/saved-text.ts';
-import { parseJson, problems } from './checked-json.ts';
+import { parseJson, problems, refuseNewerVersion } from './checked-json.ts';
 import { ResultError } from './error.ts';
 import { layOut } from './layout.ts';
 import { migrateRun } from './migrations/run.ts';
@@ -72,7 +72,7 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
 export async function readRun(path: string, parser: typeof runSchema = runSchema): Promise<Run> {
   const file = await runFile(path);
   const value = parseJson(await readSavedText(file), file);
-  const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
+  const { schema } = (value ?? {}) as { schema?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
     const command = ['gate', 'hunt', 'resilience'].find((name) => schema === `windtunnel-${name}`);
     const problem =
@@ -81,12 +81,7 @@ export async function readRun(path: string, parser: typeof runSchema = runSchema
         : `is a result of \`windtunnel ${command}\`, and not of a run`;
     throw new ResultError('not-a-result', `${file} ${problem}. Name the folder of a run, or its run.json`);
   }
-  if (typeof version === 'number' && version > SCHEMA_VERSION) {
-    throw new ResultError(
-      'newer-schema',
-      `${file} has schema version ${version}, and this Windtunnel reads version ${SCHEMA_VERSION}: update Windtunnel`,
-    );
-  }
+  refuseNewerVersion(value, SCHEMA_VERSION, file);
   const checked = parser.safeParse(migrateRun(value as object));
   if (checked.success) return checked.data;
   throw new ResultError(

@@ -5,6 +5,8 @@ import { PACKAGE_ROOT } from '../../../../runtime/package-files.ts';
 import { sampleServiceGate } from '../../../report/text/testing/sample-gate.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { storedGateSchema } from './gate.ts';
+import { readGate } from '../../../gate/gate-files.ts';
+import { Project } from '../../../benchmarks/micro/testing/project.ts';
 
 const STORED = globSync('releases/**/*.json', { cwd: PACKAGE_ROOT })
   .map((path) => [path, JSON.parse(readFileSync(join(PACKAGE_ROOT, path), 'utf8'))])
@@ -82,4 +84,9 @@ test('an unknown field is refused with its place', () => {
     subjects: [{ ...ROW, id: 'a', x: 1 }],
   });
   expect(error.issues).toMatchObject([{ path: ['subjects', 0], keys: ['x'] }]);
+});
+
+test('a gate of a later release asks for an update', async () => {
+  using project = new Project({ 'gate.json': JSON.stringify({ ...sampleServiceGate(), schemaVersion: 99 }) });
+  await expect(readGate(join(project.folder, 'gate.json'))).rejects.toThrow(/has schema version 99, .*: update Windtunnel/);
 });
