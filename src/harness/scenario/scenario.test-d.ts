@@ -28,6 +28,15 @@ export async function flow({ http, acknowledge }: FlowContext): Promise<unknown[
   ];
 }
 
+export async function checks({ http, check }: FlowContext, anything: unknown): Promise<void> {
+  const reply = await http.get('/');
+  check('any value', anything);
+  check('a field', reply.json().id);
+  check('a match', /a/.exec(reply.text()));
+  // @ts-expect-error `await` is missing.
+  check('a promise', http.get('/'));
+}
+
 export async function checkedClient({ http }: ClientContext): Promise<unknown[]> {
   const reply = await http.request('HEAD', '/', { expect: 404 });
   // @ts-expect-error The arguments are a method, a URL and options.

@@ -21,7 +21,7 @@ export interface FlowContext extends IterationContext {
    * @remarks A value that cannot be false, such as a function, a response or an object of conditions, fails the
    * iteration.
    */
-  readonly check: (name: string, holds: unknown, tags?: Tags) => boolean;
+  readonly check: <Value>(name: string, holds: NoPromise<Value>, tags?: Tags) => boolean;
   /**
    * Keeps a value that the system has acknowledged, such as the id of an order, for the scenario's `verify`. The value must be
    * data that JSON can hold.
@@ -75,3 +75,6 @@ export interface FunctionWorkload {
   /** Limit in bytes for the body of a Response that a step returns. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
 }
+
+/** Any value but a promise, which would mean that an `await` is missing. */
+type NoPromise<Value> = Value extends PromiseLike<unknown> ? never : Value;
