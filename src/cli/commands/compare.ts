@@ -54,7 +54,7 @@ The comparison shows each route's times, failures, response bytes and calls. Mor
 counts beyond the gate's limits. Times do not: to fail on a slowdown, use windtunnel gate. Each ratio is HEAD's figure divided by BASE's, and its interval has at least 90 %
 confidence. Every run also measures the speed of the machine, because a slower machine can look like slower code. The verdicts:
   slower, faster  the whole interval shows a change of more than 2.5 times, even after allowing for the machine's speed; 3 times if that speed is unknown or the CPUs differ
-  same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for the machine's speed
+  same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for the machine's speed; in the survey, also a difference below 2 ms
   undecided       neither of these; or the loads differ, a run failed, or the figure depends on Windtunnel's proxies and only one run used them; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
