@@ -1,5 +1,6 @@
 // Finds the writes that follow accepted requests in a steady ratio.
 
+import { posix } from 'node:path';
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Effect } from '../../result/parts/ledger.ts';
@@ -59,7 +60,7 @@ function findRatioOfAttempts(account: CallAccount, ledger: Ledger): Ratio | unde
   const possible = listPossibleCauses(account, ledger);
   const writing = preferWriting(possible);
   const pairs = listPairsOfAttempts(account, ledger);
-  const fitting = [...possible.map((route) => [route]), ...pairs, writing].filter((group) => {
+  const fitting = [...possible.map((route) => [route]), ...groupSlugs(writing), ...pairs, writing].filter((group) => {
     const causes = group.map((route) => toCause(route, 1));
     const expected = traceExpected(causes, ledger);
     return expected.total === attempts.total && followsRequests(expected, attempts);
@@ -89,6 +90,11 @@ function hasTwoExplanations(account: CallAccount, ledger: Ledger): boolean {
 /** A route whose slugs were not learned has a small account for each of them. */
 function selectSlugs(routes: readonly RouteAccount[]): RouteAccount[] {
   return routes.filter(({ accepted }) => accepted.total < MIN_REQUESTS);
+}
+
+/** Returns the accounts of slugs that differ only in the last part of their path, and so may be one route. */
+function groupSlugs(routes: readonly RouteAccount[]): RouteAccount[][] {
+  return [...Map.groupBy(selectSlugs(routes), ({ name }) => posix.dirname(name)).values()];
 }
 
 function countRequests(routes: readonly RouteAccount[]): number {
