@@ -1,10 +1,11 @@
 // Needs a Docker engine and a base image: see testing/base-image.ts.
 
 import { text } from 'node:stream/consumers';
+import { GenericContainer } from 'testcontainers';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { baseImage } from '../testing/base-image.ts';
-import { ContainerHandle } from './container-handle.ts';
+import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { dockerEngine, labelsOf } from './docker-engine.ts';
 
 const image = await baseImage();
@@ -34,6 +35,25 @@ describe.skipIf(image.problem !== undefined)('a container', () => {
     await container.start();
     expect(await handle.ended).toEqual({ code: 5, signal: null });
     expect(await text(handle.stdout)).toBe('no config\n');
+  });
+
+  test("that cannot start fails with the engine's reason, although its removal ends the wait first", async () => {
+    const engine = await dockerEngine();
+    const { modem } = engine.container.dockerode;
+    const dial = modem.dial.bind(modem);
+    using _ = vi.spyOn(modem, 'dial').mockImplementation((request, callback) => {
+      const lateMs = request.method === 'DELETE' ? 500 : 0;
+      dial(request, (...reply) => systemClock.schedule(lateMs, () => callback(...reply)));
+    });
+    const container = new GenericContainer(image.name)
+      .withEntrypoint(['/no/such/program'])
+      .withLabels(labelsOf(`handle${process.pid}`))
+      .withNetworkMode('none')
+      .withAutoCleanup(false)
+      .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    await expect(ContainerHandle.start(engine, container, { name: 'api-1', afterwards: 'stays' })).rejects.toThrow(
+      /api-1 could not be started.*\/no\/such\/program/,
+    );
   });
 
   test('is lost if the engine refuses to wait for it', async () => {

@@ -71,6 +71,8 @@ export class ContainerHandle implements ProcessHandle {
   /** Resolves when the engine has begun to wait for the exit, or has refused to. */
   readonly #waitAccepted: Promise<unknown>;
   #wasSignalled = false;
+  /** Known when `ended` has resolved. */
+  #hasRun = false;
   readonly stdin: Writable;
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
@@ -92,8 +94,12 @@ export class ContainerHandle implements ProcessHandle {
     };
     const started = Object.assign(container, { containerCreated }).start();
     // A container that exits at once gets no ports, and Testcontainers fails. Report the container's exit instead of that
-    // failure, because the container's output explains more.
-    const gone = made.promise.then((handle) => handle.ended);
+    // failure, because the container's output explains more. A container that never ran also ends, when Testcontainers removes
+    // it. Only the failure has the reason then.
+    const gone = made.promise.then(async (handle) => {
+      await handle.ended;
+      if (!handle.#hasRun) await started;
+    });
     gone.catch(() => {});
     try {
       await Promise.race([started, gone]);
@@ -267,6 +273,7 @@ export class ContainerHandle implements ProcessHandle {
       const { StatusCode: code } = await exit;
       await finished(stream, { writable: false, cleanup: true }).catch(() => {});
       const facts = await this.#inspect();
+      this.#hasRun = facts !== undefined && !facts.State.Error;
       if (afterwards === 'is removed')
         await this.#engine.container
           .getById(this.#id)
