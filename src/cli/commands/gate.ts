@@ -1,43 +1,31 @@
 // `windtunnel gate --base REF`: measures two commits side by side to see whether one is slower.
 
 import { join } from 'node:path';
-import { every, systemClock } from '../../runtime/clock.ts';
-import { formatDuration, parseDuration } from '../../runtime/duration.ts';
-import { freshSeed } from '../../runtime/random.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
 import { runGate } from '../../harness/gate/gate.ts';
 import type { GateOutcome } from '../../harness/gate/prepared-gate.ts';
-import type { GateProgress } from '../../harness/compare/rounds/play-rounds.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
-import { findLoadOfBase } from '../../harness/gate/subjects/scenarios/loads/load-of-base.ts';
 import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
-import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
-import { withOverrides } from '../../harness/scenario/validate.ts';
-import { systemKind } from '../../harness/systems/registry.ts';
-import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
-import { choice, type CommandDefinition, firstGiven, flag, list, optionNames, text, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, list, text } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
+import { buildGateOptions } from '../gate/build-options.ts';
 import { createCleanupProgress } from '../gate/cleanup-progress.ts';
 import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
+import { gateProgress } from '../gate/gate-progress.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, SIZE_OPTIONS } from '../inputs/input-options.ts';
-import { findSizeOverrides, type Inputs } from '../../harness/inputs/inputs.ts';
-import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
-import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
+import { loadSubjects } from '../gate/load-subjects.ts';
+import { hasScenario, readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
+import { printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { parseMinChange } from '../gate/min-change.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
-import { patternsOf } from '../options/measure-options.ts';
-import { wantsColour } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
-import { recordCommand } from '../recorded-command.ts';
-import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
-import { refuseLoadFlags } from '../inputs/read-tests.ts';
-
-/** Time between updates of the progress display. */
-const TICK_MS = 1_000;
+import { readGrowth } from '../options/growth-options.ts';
 
 export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   options: GATE_OPTIONS,
@@ -141,68 +129,41 @@ Examples:
     const { minChange, minChangeMs } = parseMinChange(text(invocation, 'min-change'));
     const growth = readGrowth(invocation);
     const shard = shardOf(invocation);
-    const inputs = await readGateInputs(invocation);
+    const inputs = await readGateInputs(invocation, 'gate starts the system of each commit');
     if (minChangeMs !== undefined && !hasScenario(inputs))
       throw new UsageError(
         'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
       );
-    const { patterns, commands } = subjectsOf(invocation, inputs);
+    const subjects = subjectsOf(invocation, inputs);
     using cleanupProgress = createCleanupProgress({ stream: process.stderr, clock: systemClock, colour: false });
-    // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
-    await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
-    await checkGrowth(growth, loaded.scenarios);
-    for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
-    await using builds = createCleanup();
-    for (const { system } of loaded.scenarios) builds.use(await systemKind(system).shareBuilds?.(system));
-    const size = findSizeOverrides(inputs);
-    const overrides = { ...size, durationMs: windowMs(invocation) ?? size.durationMs };
-    const scenarios = loaded.scenarios.map((scenario) => withOverrides(scenario, overrides));
+    await using loaded = await loadSubjects(invocation, inputs, growth);
     const results = text(invocation, 'results') ?? resultsFolder();
-    const progress = gateProgress();
+    const progress = gateProgress('gate');
     // The Ctrl-C handler stays installed until the result is written, so that a late Ctrl-C does not lose the result.
     using interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
     await using cleanup = createCleanup();
     let measured: GateOutcome;
     try {
       const options: GateOptions = {
-        checkout: process.cwd(),
+        ...buildGateOptions(invocation, { subjects, loaded, progress, signal: interruption.signal, cleanup }),
         base,
         head: text(invocation, 'head'),
-        filter: text(invocation, 'filter'),
         timed: readTimed(invocation),
-        patterns,
-        prepare: text(invocation, 'prepare'),
-        scenarios,
-        turnMs: windowMs(invocation),
-        restart: flag(invocation, 'restart'),
         growth,
         countsOnly: flag(invocation, 'counts-only'),
-        planWithout: async (requests) =>
-          loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),
-        findLoadOfBase: (scenario, trees) =>
-          findLoadOfBase(inputs, scenario, trees, cleanup).then((ofBase) => ofBase && withOverrides(ofBase, overrides)),
-        isLoadUnversioned: inputs.kind === 'described' && (inputs.traffic?.kind === 'url' || inputs.traffic?.kind === 'openapi'),
-        commands,
         headEnvironment: canaryEnvironment,
         injection,
         budgetMs,
-        seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
         strict: flag(invocation, 'strict'),
         minChange,
         minChangeMs,
         acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
         isAcceptedNamed: text(invocation, 'accepted') !== undefined,
-        thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
         shareSuites: choice(invocation, 'suites', ['own', 'head'], 'own') === 'head',
         profile: flag(invocation, 'cpu-profile'),
         instructions,
         all: flag(invocation, 'all'),
         shard,
-        clock: systemClock,
-        signal: interruption.signal,
-        onProgress: progress.update,
-        onNote: (note) => progress.note(note),
-        command: recordCommand(invocation),
       };
       measured = await runGate(options, cleanup);
     } catch (error) {
@@ -213,68 +174,15 @@ Examples:
       progress.end();
     }
     const code = await saveAndReport(measured, results, reports);
-    printCoverage(loaded, code);
+    printCoverage(loaded.loadedInputs, code);
     cleanupProgress.begin();
     return code;
   },
 };
 
-/**
- * Reads the flags that select benchmarks and commands.
- * @throws UsageError
- */
-function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
-  const patterns = patternsOf(invocation);
-  const isOff = patterns?.includes('off') === true;
-  const commands = list(invocation, 'command');
-  if (commands.some((command) => command.trim() === ''))
-    throw new UsageError('--command takes a shell command, not an empty string');
-  if (commands.length > 0 && text(invocation, 'inject') !== undefined)
-    throw new UsageError('--inject cannot slow down the benchmarks of a --command: leave out one of the two flags');
-  if (isOff && commands.length === 0) {
-    for (const name of ['filter', 'inject'] as const)
-      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} cannot be used with --benchmarks off`);
-  }
-  if (isOff && !hasScenario(inputs) && commands.length === 0)
-    throw new UsageError('--benchmarks off needs --scenarios or --command: without them, the gate has nothing to measure');
-  // A system as the argument is all that is measured, unless a flag asks for benchmarks.
-  const isAlone =
-    (invocation.positionals.length > 0 || inputs.kind === 'described' || flag(invocation, 'counts-only')) &&
-    firstGiven(invocation, ['benchmarks', 'filter', 'timed', 'inject', 'instructions', 'all']) === undefined;
-  return { patterns: isOff || isAlone ? [] : patterns, commands };
-}
-
 function readTimed(invocation: GateInvocation): string[] | undefined {
   const ids = list(invocation, 'timed').flatMap((each) => each.split(','));
   return ids.length === 0 ? undefined : ids.map((id) => id.trim());
-}
-
-/** @throws UsageError or ScenarioError */
-async function readGateInputs(invocation: GateInvocation): Promise<Inputs> {
-  const names = text(invocation, 'scenarios')?.split(',') ?? [];
-  const inputs = await readInputs({
-    ...invocation,
-    positionals: [...invocation.positionals, ...names.map((name) => name.trim())],
-  });
-  refuseRunningSystem(inputs, 'gate starts the system of each commit');
-  refuseLoadFlags(invocation, inputs, [...optionNames({ ...SIZE_OPTIONS, ...GROWTH_OPTIONS }), 'window', 'cpu-profile']);
-  const stray = hasScenario(inputs)
-    ? undefined
-    : firstGiven(invocation, ['counts-only', 'window', 'restart', 'rate', 'vus', 'duration', 'warmup', 'timeout']);
-  if (stray !== undefined) throw new UsageError(`--${stray} requires a scenario or a compose file`);
-  const timing = firstGiven(invocation, ['cpu-profile', 'window']);
-  if (flag(invocation, 'counts-only') && timing !== undefined)
-    throw new UsageError(`--counts-only measures no times, so it cannot be used with --${timing}`);
-  return inputs;
-}
-
-function hasScenario(inputs: Inputs): boolean {
-  return inputs.kind === 'described' || inputs.names.length > 0;
-}
-
-function windowMs(invocation: GateInvocation): number | undefined {
-  const window = text(invocation, 'window');
-  return window === undefined ? undefined : parseDuration(window);
 }
 
 /**
@@ -305,30 +213,4 @@ function injectionOf(invocation: GateInvocation): Injection | undefined {
       `--inject takes a share such as 20% or KIND:20% (KIND is one of ${INJECTION_KINDS.join(', ')}), not '${value}'`,
     );
   return { kind, share };
-}
-
-/**
- * Creates the progress display. On a terminal it redraws one line. In a log it writes the first step at once, and then at most
- * one new step every ten seconds.
- */
-function gateProgress() {
-  const stream = process.stderr;
-  const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
-  const startMs = systemClock.now();
-  let phase: string | undefined;
-  const show = () => progress.update({ elapsedMs: systemClock.now() - startMs, phase });
-  const stopTicking = every(systemClock, TICK_MS, show);
-  progress.begin('gate', 0);
-  return {
-    note: (line: string) => progress.note(line),
-    end() {
-      stopTicking();
-      progress.end();
-    },
-    update: ({ step, remainingMs }: GateProgress) => {
-      if (phase === undefined && !stream.isTTY) progress.note(`gate  ${step}`);
-      phase = remainingMs === undefined ? step : `${step}, ${formatDuration(remainingMs)} of the budget left`;
-      show();
-    },
-  };
 }

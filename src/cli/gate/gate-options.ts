@@ -2,7 +2,7 @@
 
 import { FORMATS as RUNNERS } from '../../harness/benchmarks/formats/registry.ts';
 import { INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
-import type { Invocation, OptionSpecs } from '../command.ts';
+import { groupsFirst, type Invocation, type OptionSpecs } from '../command.ts';
 import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { REPORTER_OPTION } from '../reports.ts';
 import { BENCHMARKS_OPTION, RESULTS_OPTION } from '../options/measure-options.ts';
@@ -18,46 +18,12 @@ export const DEFAULT_GATES = 10;
  */
 export const DEFAULT_TURNS = 2;
 
-export const GATE_OPTIONS = {
-  base: {
-    placeholder: 'REF',
-    description: "the commit, branch or tag to compare with; 'main...' is the commit at which your branch left main",
-  },
-  head: {
-    placeholder: 'REF',
-    description: 'the commit, branch or tag to judge',
-    defaultText: 'the working tree, uncommitted changes included',
-  },
+/** The flags that choose what to measure. Every command that runs on the gate's engine takes them. */
+export const SUBJECT_OPTIONS = {
   filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
-  timed: {
-    placeholder: 'NAMES',
-    description:
-      "time only these benchmarks, and only if no count or sized benchmark got worse: 'orders/total,cart/*'; 'auto': those that call the changed functions most, as many as --budget allows",
-    multiple: true,
-    defaultText: 'all',
-  },
-  all: { description: 'also measure the benchmarks and compose files that are not affected, and go on after a regression' },
   benchmarks: {
     ...BENCHMARKS_OPTION,
     description: `${BENCHMARKS_OPTION.description}; 'off': none`,
-  },
-  suites: {
-    placeholder: 'own|head',
-    description: "'own': each commit runs its own benchmark files; 'head': both run those of HEAD, even if BASE has none",
-    defaultText: 'own',
-  },
-  'cpu-profile': {
-    description:
-      'profile all benchmarks and services that got slower, and save the profiles; without it, only three benchmarks are profiled',
-  },
-  instructions: {
-    description:
-      'count the instructions of synchronous benchmarks with valgrind instead of timing them: detects a change of 1%, even on a busy machine',
-  },
-  shard: {
-    placeholder: 'I/N',
-    description: 'measure only the I-th of N parts of the benchmarks and scenarios, split by their names: 2/4',
-    defaultText: 'all',
   },
   prepare: {
     placeholder: 'COMMAND',
@@ -81,6 +47,47 @@ export const GATE_OPTIONS = {
     defaultText: "1.6s to 5s, or the scenario's duration if the systems restart in every round",
   },
   restart: { description: 'start the systems of a scenario anew in every round, and run its whole load' },
+  ...INPUT_OPTIONS,
+  ...SIZE_OPTIONS,
+} satisfies OptionSpecs;
+
+export const GATE_OPTIONS = groupsFirst(['Options', 'Result'], {
+  base: {
+    placeholder: 'REF',
+    description: "the commit, branch or tag to compare with; 'main...' is the commit at which your branch left main",
+  },
+  head: {
+    placeholder: 'REF',
+    description: 'the commit, branch or tag to judge',
+    defaultText: 'the working tree, uncommitted changes included',
+  },
+  ...SUBJECT_OPTIONS,
+  timed: {
+    placeholder: 'NAMES',
+    description:
+      "time only these benchmarks, and only if no count or sized benchmark got worse: 'orders/total,cart/*'; 'auto': those that call the changed functions most, as many as --budget allows",
+    multiple: true,
+    defaultText: 'all',
+  },
+  all: { description: 'also measure the benchmarks and compose files that are not affected, and go on after a regression' },
+  suites: {
+    placeholder: 'own|head',
+    description: "'own': each commit runs its own benchmark files; 'head': both run those of HEAD, even if BASE has none",
+    defaultText: 'own',
+  },
+  'cpu-profile': {
+    description:
+      'profile all benchmarks and services that got slower, and save the profiles; without it, only three benchmarks are profiled',
+  },
+  instructions: {
+    description:
+      'count the instructions of synchronous benchmarks with valgrind instead of timing them: detects a change of 1%, even on a busy machine',
+  },
+  shard: {
+    placeholder: 'I/N',
+    description: 'measure only the I-th of N parts of the benchmarks and scenarios, split by their names: 2/4',
+    defaultText: 'all',
+  },
   ...GROWTH_OPTIONS,
   'counts-only': { description: 'compare only the counts of single requests and the costs of a cluster, and no times' },
   budget: {
@@ -131,8 +138,8 @@ export const GATE_OPTIONS = {
     group: 'Result',
     description: `make a report: ${REPORTS.join(', ')}; use - as FILE to print it; may be repeated`,
   },
-  ...INPUT_OPTIONS,
-  ...SIZE_OPTIONS,
-} satisfies OptionSpecs;
+} satisfies OptionSpecs);
 
 export type GateInvocation = Invocation<typeof GATE_OPTIONS>;
+
+export type SubjectInvocation = Invocation<typeof SUBJECT_OPTIONS>;

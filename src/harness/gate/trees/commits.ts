@@ -35,15 +35,23 @@ export async function findCommits(root: string, baseRef: string, headRef: string
   return { base: named, head, warning };
 }
 
-async function commitOf(root: string, ref: string, option: string, clock: Clock): Promise<string> {
+/**
+ * Returns the id of the commit that `ref` names.
+ * @param flag the flag that had the ref, for errors. Undefined for an end of a range
+ * @throws TreeError
+ */
+export async function commitOf(root: string, ref: string, flag: string | undefined, clock: Clock): Promise<string> {
   // Git would read a leading '-' as an option.
   const find = (name: string) => git(root, clock, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`);
   const commit = ref.startsWith('-') ? undefined : await find(ref);
   if (commit !== undefined) return commit;
-  throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
+  const option = flag === undefined ? '' : `${flag} `;
+  throw new TreeError(`${option}'${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
 }
 
 const MAX_BRANCHES = 8;
+
+const UNSHALLOW_ADVICE = ", which is a shallow clone: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)";
 
 async function describeBranches(root: string, clock: Clock): Promise<string> {
   const listed = await git(
@@ -71,13 +79,15 @@ async function adviceFor(
   find: (ref: string) => Promise<string | undefined>,
   clock: Clock,
 ): Promise<string> {
-  if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option} origin/${ref}`;
-  if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option} master`;
+  if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option}origin/${ref}`;
+  if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option}master`;
   if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return describeBranches(root, clock);
+  // A range needs the commits between its ends too.
+  if (option === '') return UNSHALLOW_ADVICE;
   if (/^[0-9a-f]{40}$/.test(ref)) return `, which is a shallow clone: run 'git fetch --depth 1 origin ${ref}' first`;
   const branch = /^(?:origin\/)?([\w./-]+)$/.exec(ref)?.[1];
   const isBranch = branch !== undefined && !/^([0-9a-f]{7,40}|HEAD)$/.test(branch);
   return isBranch
-    ? `, which is a shallow clone: run 'git fetch --depth 1 origin ${branch}:refs/remotes/origin/${branch}', and use ${option} origin/${branch}`
-    : `, which is a shallow clone: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`;
+    ? `, which is a shallow clone: run 'git fetch --depth 1 origin ${branch}:refs/remotes/origin/${branch}', and use ${option}origin/${branch}`
+    : UNSHALLOW_ADVICE;
 }
