@@ -13,6 +13,7 @@ import type { CONNECTION_OPTIONS } from './options/connection-options.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
+import { MAX_RATE_OPTIONS, readMaxRate } from './options/max-rate-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from '../harness/inputs/source/scenario-file.ts';
 import { RequestVariables } from '../harness/inputs/source/request-variables.ts';
@@ -24,6 +25,7 @@ export const REQUEST_GROUPS = ['Request', 'Load', 'Result', 'Connection', 'Metri
 export const LOAD_OPTIONS = {
   ...LOAD_SHAPE_OPTIONS,
   ...grouped('Load', {
+    ...MAX_RATE_OPTIONS,
     threshold: {
       multiple: true,
       placeholder: '[METRIC:]EXPR',
@@ -78,6 +80,7 @@ export async function runRequests(
   request: Request,
   invocation: Invocation<typeof LOAD_OPTIONS & typeof CONNECTION_OPTIONS>,
 ): Promise<number> {
+  const maxRate = readMaxRate(invocation);
   const file = text(invocation, 'write');
   const scenario = requestScenario(request, invocation, file);
   const valid = validateScenario(scenario, request.name);
@@ -103,7 +106,7 @@ export async function runRequests(
   if (connections !== undefined && firstGiven(invocation, ['vus', 'rate', 'iterations', 'stage']) === undefined)
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
-  return measure(invocation, { ...options, scenarios: [valid] });
+  return measure(invocation, { ...options, maxRate, scenarios: [valid] });
 }
 
 /**

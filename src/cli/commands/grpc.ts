@@ -65,6 +65,7 @@ export const grpc: CommandDefinition<typeof OPTIONS> = {
     'iterations',
     'timeout',
     'threshold',
+    'find-max-rate',
     'verbose',
     'ui',
     'write',

@@ -38,6 +38,7 @@ export const http: CommandDefinition<typeof OPTIONS> = {
     'iterations',
     'timeout',
     'threshold',
+    'find-max-rate',
     'verbose',
     'ui',
     'write',

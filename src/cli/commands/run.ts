@@ -36,6 +36,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
+import { MAX_RATE_OPTIONS, readMaxRate } from '../options/max-rate-options.ts';
 import { describeBroken } from '../../harness/inputs/openapi/left-out-lines.ts';
 import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
@@ -98,6 +99,7 @@ const OPTIONS = groupsFirst(GROUPS, {
       description: "how long every load lasts: '30s', '5m'",
       defaultText: "the scenario's",
     },
+    ...MAX_RATE_OPTIONS,
     timeout: { ...SIZE_OPTIONS.timeout, defaultText: "the scenario's" },
     warmup: {
       placeholder: 'D',
@@ -136,6 +138,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     'vus',
     'rate',
     'duration',
+    'find-max-rate',
     'seed',
     'iterations',
     'stage',
@@ -168,6 +171,7 @@ More examples:
       out.write((await scenarioList(folder, options)) + kindList(options));
       return EXIT.passed;
     }
+    const maxRate = readMaxRate(invocation);
     await using cleanup = createCleanup();
     const inputs = await readInputs({ ...invocation, positionals: await saveStandardInput(invocation.positionals, cleanup) });
     if (inputs.kind === 'scenarios' && inputs.names.length === 0)
@@ -260,6 +264,7 @@ More examples:
       startedSystem: loaded.startedSystem,
       fit: loaded.fit,
       growth,
+      maxRate,
       notes: describeBroken(loaded.broken ?? []),
       onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),

@@ -12,6 +12,7 @@ import { costs } from './parts/costs.ts';
 import { nodeFigures } from './parts/node-figures.ts';
 import { machineFit, saturation, steadiness, warmUp } from './parts/load-course.ts';
 import { environment, yardstick } from './parts/machine.ts';
+import { maxRate } from './parts/max-rate.ts';
 import { memberFields, memberMetric } from './parts/members.ts';
 import { microbenchmark } from './parts/microbenchmarks.ts';
 import { observerCost } from './parts/observer-cost.ts';
@@ -188,6 +189,7 @@ const scenarioResult = z.strictObject({
     .describe('Failures of the systems of the survey and of --grow; absent without any'),
   simulatedDisks: simulatedDisks.optional().describe('Absent when the members wrote to the real disk'),
   saturation: saturation.optional().describe('Only for a scenario that looks for the knee'),
+  maxRate: maxRate.optional().describe('Only with --find-max-rate. All other figures are then those of one try, at `rate`'),
   memberMetrics: z
     .array(memberMetric)
     .optional()

@@ -9,6 +9,7 @@ import type { HandedSystem } from '../started-system.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report } from '../display/make-report.ts';
 import type { GrowthOptions } from '../growth-pass.ts';
+import type { MaxRateOptions } from '../max-rate/options.ts';
 import type { LoadSize } from '../../result/parts/load-course.ts';
 
 /** The run passes this to each part of a plan that its caller provides. */
@@ -48,6 +49,8 @@ export interface Plan {
   readonly traces?: TraceOptions | undefined;
   /** Present if each scenario is also measured with more data. */
   readonly growth?: GrowthOptions | undefined;
+  /** Present if each scenario is searched for the highest rate that it holds. */
+  readonly maxRate?: MaxRateOptions | undefined;
   /** Notes on the inputs, which each scenario's result keeps. */
   readonly notes?: readonly string[];
   /** Whether to take CPU profiles of the members. */
