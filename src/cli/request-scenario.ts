@@ -5,6 +5,7 @@ import { freshSeed } from '../runtime/random.ts';
 import { EXIT, UsageError } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { metricNameOf } from '../harness/result/metric-names.ts';
+import { FIRST_RATE } from '../harness/run/max-rate/options.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
@@ -13,7 +14,7 @@ import type { CONNECTION_OPTIONS } from './options/connection-options.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
-import { MAX_RATE_OPTIONS, readMaxRate } from './options/max-rate-options.ts';
+import { estimateLoadMs, MAX_RATE_OPTIONS, readMaxRate } from './options/max-rate-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from '../harness/inputs/source/scenario-file.ts';
 import { RequestVariables } from '../harness/inputs/source/request-variables.ts';
@@ -86,14 +87,14 @@ export async function runRequests(
   const valid = validateScenario(scenario, request.name);
   await checkFiles(valid, request.name);
   if (flag(invocation, 'dry-run')) {
-    process.stdout.write(await manifestsOf(invocation, valid.totalDurationMs));
+    process.stdout.write(await manifestsOf(invocation, estimateLoadMs(valid, maxRate)));
     return EXIT.passed;
   }
   const options = {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     profiles: flag(invocation, 'cpu-profile'),
     ...recordingOf(invocation),
-    agents: await agentsOf(invocation, valid.totalDurationMs),
+    agents: await agentsOf(invocation, estimateLoadMs(valid, maxRate)),
   };
   if (file !== undefined) {
     await saveRequest(scenario, file);
@@ -103,7 +104,7 @@ export async function runRequests(
   // Warn if --connections is given without a flag that sets the load. In autocannon and wrk, --connections sets the load, but
   // here it is only a limit.
   const connections = text(invocation, 'connections');
-  if (connections !== undefined && firstGiven(invocation, ['vus', 'rate', 'iterations', 'stage']) === undefined)
+  if (connections !== undefined && firstGiven(invocation, ['vus', 'rate', 'iterations', 'stage', 'find-max-rate']) === undefined)
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
   return measure(invocation, { ...options, maxRate, scenarios: [valid] });
@@ -116,14 +117,15 @@ export async function runRequests(
  */
 export function requestScenario(request: Request, invocation: Invocation<typeof LOAD_OPTIONS>, file?: string): PlainScenario {
   const timeout = durationOf(invocation, 'timeout') ?? DEFAULT_TIMEOUT;
-  const { load, how } = loadOf(request.workload, invocation, timeout);
+  const searches = flag(invocation, 'find-max-rate');
+  const { load, how } = loadOf(request.workload, invocation, timeout, searches ? FIRST_RATE : undefined);
   // No warm-up for --iterations: the load may end at any time, and every request should count.
   const warmup = durationOf(invocation, 'warmup') ?? (load.executor === 'shared-iterations' ? '0s' : undefined);
   const generators = generatorsOf(invocation);
   const metrics = metricsUrlsOf(invocation);
   return {
     name: file === undefined ? request.name : scenarioNameOf(file, '--write'),
-    description: `${request.title}: ${how}.`,
+    description: `${request.title}: ${searches ? 'a search for the highest rate' : how}.`,
     system: { ...request.system, ...(metrics.length > 0 && { metrics }) },
     ...(generators !== undefined && { generators }),
     operationTimeout: timeout,

@@ -36,7 +36,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
-import { MAX_RATE_OPTIONS, readMaxRate } from '../options/max-rate-options.ts';
+import { estimateLoadMs, MAX_RATE_OPTIONS, readMaxRate } from '../options/max-rate-options.ts';
 import { describeBroken } from '../../harness/inputs/openapi/left-out-lines.ts';
 import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
@@ -238,7 +238,7 @@ More examples:
     // More users may need more rows than a data file has.
     if ((overrides.vus ?? overrides.ratePerSecond) !== undefined)
       for (const scenario of scenarios) await checkFiles(scenario, scenario.name);
-    const loadMs = sum(scenarios, ({ totalDurationMs }) => totalDurationMs);
+    const loadMs = sum(scenarios, (scenario) => estimateLoadMs(scenario, maxRate));
     if (flag(invocation, 'dry-run')) {
       process.stdout.write(await manifestsOf(invocation, loadMs));
       return EXIT.passed;

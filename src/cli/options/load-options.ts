@@ -64,6 +64,7 @@ export function loadOf(
   workload: HttpWorkload | GrpcWorkload,
   invocation: Invocation<typeof LOAD_SHAPE_OPTIONS>,
   timeout: string,
+  defaultRate = DEFAULT_RATE,
 ): DescribedLoad {
   const vus = countOf(invocation, 'vus', 100_000);
   const iterations = countOf(invocation, 'iterations', 1_000_000_000);
@@ -92,7 +93,7 @@ export function loadOf(
       load: { executor: 'constant-vus', vus, duration: lasting, ...rest },
       how: `${plural(vus, 'user')} for ${lasting}, each sending the next request after the last response`,
     };
-  const rate = rateOf(text(invocation, 'rate') ?? String(DEFAULT_RATE));
+  const rate = rateOf(text(invocation, 'rate') ?? String(defaultRate));
   const { amount, per = '1s' } = rate;
   return {
     load: {
@@ -173,9 +174,9 @@ export function rateOf(word: string): Rate {
  * Validates a duration flag and returns it as typed, for the generated scenario.
  * @throws UsageError
  */
-export function durationOf(
-  invocation: Invocation<typeof LOAD_SHAPE_OPTIONS>,
-  name: OptionName<typeof LOAD_SHAPE_OPTIONS, string>,
+export function durationOf<Specs extends OptionSpecs>(
+  invocation: Invocation<Specs>,
+  name: OptionName<Specs, string>,
 ): string | undefined {
   const word = text(invocation, name)?.trim();
   if (word === undefined) return undefined;

@@ -1,10 +1,12 @@
 // The flag that searches for the highest rate. `http`, `grpc` and `run` share it.
 
 import type { MaxRateOptions } from '../../harness/run/max-rate/options.ts';
+import { MAX_TRIES } from '../../harness/run/max-rate/next-try.ts';
+import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
-import { flag, type Invocation, type OptionSpecs, text } from '../command.ts';
+import { flag, type Invocation, type OptionSpecs } from '../command.ts';
 import { parseDuration } from '../../runtime/duration.ts';
-import type { LOAD_SHAPE_OPTIONS } from './load-options.ts';
+import { durationOf, type LOAD_SHAPE_OPTIONS } from './load-options.ts';
 import { generatorsOf, type GENERATORS_OPTION } from './measure-options.ts';
 
 export const MAX_RATE_OPTIONS = {
@@ -31,6 +33,7 @@ const CONFLICTS: Readonly<Record<string, string>> = {
 
 type SearchFlags = typeof MAX_RATE_OPTIONS & {
   duration: (typeof LOAD_SHAPE_OPTIONS)['duration'];
+  warmup: (typeof LOAD_SHAPE_OPTIONS)['warmup'];
   generators: typeof GENERATORS_OPTION;
 };
 
@@ -41,6 +44,18 @@ export function readMaxRate(invocation: Invocation<SearchFlags>): MaxRateOptions
   for (const [name, reason] of Object.entries(CONFLICTS))
     if (given[name] !== undefined && given[name] !== false)
       throw new UsageError(`--${name} cannot be used with --find-max-rate: ${reason}. Leave out --${name}`);
-  const duration = text(invocation, 'duration');
-  return { confirmMs: duration === undefined ? undefined : parseDuration(duration), generators: generatorsOf(invocation) };
+  const readMs = (name: 'duration' | 'warmup'): number | undefined => {
+    const word = durationOf(invocation, name);
+    return word === undefined ? undefined : parseDuration(word);
+  };
+  return { confirmMs: readMs('duration'), warmupMs: readMs('warmup'), generators: generatorsOf(invocation) };
+}
+
+/** A generous time for the tries of one search at their default lengths, and for the recoveries between them. */
+const SEARCH_MS = 10 * 60_000;
+
+/** Returns how long a scenario may send load, which the pods of agents must outlive. */
+export function estimateLoadMs({ totalDurationMs }: ValidScenario, maxRate: MaxRateOptions | undefined): number {
+  if (maxRate === undefined) return totalDurationMs;
+  return SEARCH_MS + MAX_TRIES * ((maxRate.confirmMs ?? 0) + (maxRate.warmupMs ?? 0));
 }

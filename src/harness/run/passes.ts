@@ -34,6 +34,8 @@ export interface LoadFit {
 }
 
 export interface PassOptions extends RunScenarioOptions {
+  /** Runs the pass that measures times. Default `runScenario`. */
+  readonly runTimed?: typeof runScenario | undefined;
   readonly fit?: LoadFit | undefined;
   readonly growth?: GrowthOptions | undefined;
   /** Gets the scenario that `fit` has chosen. */
@@ -55,16 +57,16 @@ export async function runPasses(scenario: ValidScenario, { growth, ...given }: P
 }
 
 async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
-  const { onSurvey, startedSystem, fit: _fit, onResize: _onResize, ...options } = given;
+  const { onSurvey, startedSystem, fit: _fit, onResize: _onResize, runTimed = runScenario, ...options } = given;
   const { passes = 'combined' } = scenario;
-  if (passes === 'combined') return runScenario(scenario, options);
-  if (passes === 'timed') return withLeftOut(scenario, toTimedScenario(scenario), (timed) => runScenario(timed, options));
+  if (passes === 'combined') return runTimed(scenario, options);
+  if (passes === 'timed') return withLeftOut(scenario, toTimedScenario(scenario), (timed) => runTimed(timed, options));
   if (passes === 'survey')
     return withLeftOut(scenario, toSurveyScenario(scenario, given.fit?.surveyTimeoutMs), (short) =>
       runSurveyAlone(short, options, given),
     );
   return runBothPasses(scenario, options, { onSurvey, startedSystem }, given).catch((error: unknown) =>
-    runWithoutSurvey(error, () => runScenario({ ...scenario, passes: 'combined' }, options), options),
+    runWithoutSurvey(error, () => runTimed({ ...scenario, passes: 'combined' }, options), options),
   );
 }
 
@@ -140,7 +142,7 @@ async function runBothPasses(
   scenario: ValidScenario,
   options: RunScenarioOptions,
   ofSurvey: Pick<PassOptions, 'onSurvey' | 'startedSystem'>,
-  { fit, onResize }: Pick<PassOptions, 'fit' | 'onResize'>,
+  { fit, onResize, runTimed = runScenario }: Pick<PassOptions, 'fit' | 'onResize' | 'runTimed'>,
 ): Promise<ScenarioResult> {
   const { seed, clock, signal } = options;
   const startedWallMs = clock.wallTime();
@@ -161,7 +163,7 @@ async function runBothPasses(
     hasLoadBegun = true;
     options.onProgress({ ...progress, soFar: () => ({ ...progress.soFar(), ...describeSurveyPass(surveyed) }) });
   };
-  return await runScenario(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
+  return await runTimed(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
     // The caller makes the result of a load that has begun from its progress.
     if (hasLoadBegun || error instanceof HiddenSettingError) throw error;
     return withoutTimes(errorMessage(error));

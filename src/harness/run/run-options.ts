@@ -12,6 +12,7 @@ import type { Phase } from '../result/fields.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
+import type { KeptSystem } from './kept-system.ts';
 import type { ProfilerGuard } from './profilers/profiler-guard.ts';
 import type { HandedSystem, StartedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
@@ -47,6 +48,8 @@ export interface TraceOptions {
   readonly page?: string | undefined;
   /** Additional addresses on which to receive OTLP, for services that the run does not start. */
   readonly receive?: readonly ListenAddress[] | undefined;
+  /** Addresses to which the members of a kept system already send OTLP. */
+  readonly receiveFromMembers?: readonly ListenAddress[] | undefined;
   /** Address of the Jaeger that has the system's spans. */
   readonly readFrom?: string | undefined;
 }
@@ -137,6 +140,8 @@ export interface RunScenarioOptions {
   readonly surveyed?: SurveyPass | undefined;
   /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */
   readonly startedSystem?: HandedSystem | undefined;
+  /** Keeps the system running after the run, and has it from an earlier run if there was one. Default: the run stops its system. */
+  readonly keptSystem?: KeptSystem | undefined;
   /** Whether the system gets the profilers of a survey. Default: if `onSurvey` is given. */
   readonly isSurveyed?: boolean;
   /** Whether a system that is not surveyed gets agents that only count SQLite's statements. Default false. */

@@ -190,7 +190,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     invalidKinds,
     ...(late.lateness.length > 0 && { lateness: late.lateness }),
     verdicts: {
-      fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
+      fast: invalid.length > 0 ? 'invalid' : judgeSpeed(thresholds),
       correct: answersVerdict(checks, checked),
       ...(nodes !== undefined && { nodes }),
       // The diagnosis, which runs later, may raise the verdict `explained` above 'partial'.
@@ -339,7 +339,7 @@ function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
  * Returns the verdict `fast`. The verdict is 'unchecked' if the only thresholds that passed are limits on failures, because few
  * failures do not prove speed.
  */
-function speed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
+export function judgeSpeed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
   if (thresholds.some(({ passed, undecided }) => !passed && undecided !== true)) return 'failed';
   if (thresholds.some(({ undecided }) => undecided)) return 'unknown';
   return thresholds.some((result) => !isAboutFailures(result)) ? 'passed' : 'unchecked';

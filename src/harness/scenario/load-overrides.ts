@@ -88,7 +88,7 @@ export function resizeLoad(path: string, given: ValidLoad, overrides: LoadOverri
   if (ratePerSecond !== undefined) {
     if (isCounted && durationMs === undefined)
       throw new ScenarioError([`${path} has a number of iterations and no duration, so --rate requires --duration`]);
-    const maxVUs = Math.max(users, Math.min(MAX_ADDED_USERS, Math.ceil(ratePerSecond * USERS_PER_RATE)));
+    const maxVUs = Math.max(users, usersForRate(ratePerSecond));
     const arrivals = { rate: ratePerSecond, timeUnitMs: 1_000, preAllocatedVUs: users, maxVUs, arrivals: 'even' };
     load = executorOf(load).withRate?.(load, ratePerSecond) ?? withExecutor(load, constantArrivalRate.kind, arrivals);
   } else if (isCounted && vus !== undefined && durationMs !== undefined) load = withExecutor(load, constantVus.kind, { vus });
@@ -101,7 +101,13 @@ export function resizeLoad(path: string, given: ValidLoad, overrides: LoadOverri
   return resized;
 }
 
-function withExecutor(
+/** Returns the users that an open loop may need at this rate. */
+export function usersForRate(ratePerSecond: number): number {
+  return Math.min(MAX_ADDED_USERS, Math.ceil(ratePerSecond * USERS_PER_RATE));
+}
+
+/** Returns the load with another executor, and without the options of its own. */
+export function withExecutor(
   { workload, startTimeMs, gracefulStopMs, durationMs, inputs, userTags }: ValidLoad,
   executor: string,
   options: object,

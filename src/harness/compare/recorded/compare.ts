@@ -42,6 +42,7 @@ import { acceptSkipped, type ComparisonScope } from './scope.ts';
 import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
 import { alignUrls } from './align-urls.ts';
+import { areSearches } from './max-rates.ts';
 import { alignRoutes } from './align-routes.ts';
 import type { RecordedTimeRow } from '../../result/documents/recorded-rows.ts';
 
@@ -161,8 +162,8 @@ function compareFigures(
     ...compareInstructions([one, other], [one.run.environment, other.run.environment]),
   ]);
   const correctness = scenarios.both.flatMap(compareCorrectness);
-  // Links add time and reveal calls. Neither is a change of the code.
-  const alike = scenarios.both.filter(([one, other]) => findLinkedSide(one, other) === undefined);
+  // Links add time and reveal calls. Neither is a change of the code, and nor are the queues of a higher rate.
+  const alike = scenarios.both.filter(([one, other]) => findLinkedSide(one, other) === undefined && !areSearches(one, other));
   const growth = alike.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));

@@ -34,6 +34,8 @@ export function describeDifferences(base: ScenarioResult, head: ScenarioResult):
     const side = isSurvey(base) ? 'BASE' : 'HEAD';
     return `${side} has only a survey, without the timed pass. To compare times, run ${side} again with --passes both`;
   }
+  if ((base.maxRate === undefined) !== (head.maxRate === undefined))
+    return `only ${base.maxRate === undefined ? 'HEAD' : 'BASE'} ran with --find-max-rate. Record both with it, or both without`;
   const [before, after] = [base, head].map(({ machineFit }) => machineFit?.size);
   if (before !== undefined && after !== undefined && before !== after)
     return `other rates: the load was ${before} in BASE and ${after} in HEAD. Run bench with the same --load-size for both`;

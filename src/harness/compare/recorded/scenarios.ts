@@ -10,6 +10,7 @@ import { explainLinkedSide, isDespiteLinks } from './across-links.ts';
 import { findLinkedSide } from './configurations.ts';
 import { describeDifferences } from './describe-differences.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
+import { areSearches, compareMaxRates } from './max-rates.ts';
 import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, failsMuchMore } from '../figures/request-counts.ts';
 import { mergeTimes } from '../../result/statistics/merge-times.ts';
@@ -80,11 +81,11 @@ export function compareScenario(
     [...one.values()]
       .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))
       .map(({ label, labelWithPath = label }) => `${base.name} ${labelWithPath}`);
+  const singles = pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, ofAll, dependsOnLinks));
+  const findObstacle = (one: ScenarioResult, other: ScenarioResult): string | undefined =>
+    obstacleOf(one, other, findFlaw) ?? (linked && explainLinkedSide(linked, one, other));
   return {
-    measurements: [
-      ...times,
-      ...pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, ofAll, dependsOnLinks)),
-    ],
+    measurements: areSearches(base, head) ? compareMaxRates(base, head, findObstacle, machine, clearly) : [...times, ...singles],
     requests,
     questions: askAboutRequests(
       rows.map(({ row, other, counts }) => ({ base: row, head: other, counts })),

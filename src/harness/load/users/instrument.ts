@@ -143,7 +143,7 @@ export interface InstrumentLimits {
   readonly cpu: number;
 }
 
-const MIN_LATENESS_MS = 10;
+export const MIN_LATENESS_MS = 10;
 const TIMEOUT_PARTS = 40;
 /** The limit of a flow with the default timeout. */
 const SCRIPT_LATENESS_MS = 50;

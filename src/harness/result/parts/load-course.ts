@@ -44,9 +44,9 @@ export const saturation = z.strictObject({
   operation: z.string().optional().describe('Whose response times these are; absent: of all operations of the load'),
   limitMs: ms.describe('Limit for p99 of the response time'),
   outcome: z
-    .enum(['found', 'not-reached', 'generator-limited', 'below-first-step', 'not-measured'])
+    .enum(['found', 'not-reached', 'generator-limited', 'machine-limited', 'below-first-step', 'not-measured'])
     .describe(
-      'found: the step above the knee did not hold. not-reached: the highest step held. generator-limited: above the knee, if there is one, the generator could not keep up.',
+      'found: the step above the knee did not hold. not-reached: the highest step held. generator-limited: above the knee, if there is one, the generator could not keep up. machine-limited: there, other programs or the generator left the system too little CPU.',
     ),
   knee: z
     .number()
@@ -69,6 +69,7 @@ export const saturation = z.strictObject({
       held: z.boolean(),
       reasons: z.array(z.string()).describe('Why it did not hold'),
       generator: z.string().optional().describe('Why the generator could not keep up; absent if it could'),
+      machine: z.string().optional().describe('Who took the CPU in a step that did not hold; absent if there was enough'),
     }),
   ),
 });

@@ -144,7 +144,7 @@ export class RunTraces implements Observer {
     const dropsBefore = await dropsAt(destination);
     const collection = await TraceCollection.start({ random, clock, onSignal, onSpans: (spans) => traces.#received(spans) });
     const traces: RunTraces = new RunTraces(options, { collection, spanExport, jaeger, dropsBefore });
-    for (const { host, port } of receive)
+    for (const { host, port } of [...receive, ...(options.receiveFromMembers ?? [])])
       await collection.listenAt(host, port).catch(async (error: unknown) => {
         await traces[Symbol.asyncDispose]();
         throw new ConfigurationError(

@@ -5,6 +5,7 @@ import { findJaegerPage } from '../../../telemetry/jaeger-page.ts';
 import { fileLimitProblems, fitToFileLimit } from '../../load/generators/file-limit.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { codeProblems } from '../error-codes.ts';
+import { prepareSearch } from '../max-rate/try-scenario.ts';
 import type { TraceOptions } from '../run-options.ts';
 import type { Plan } from './plan.ts';
 
@@ -14,11 +15,12 @@ export interface CheckedPlan {
   readonly notes: readonly string[];
 }
 
-/** @throws ScenarioError if a threshold could never fail, or the limit on open files is too low */
+/** @throws ScenarioError if a threshold could never fail, the limit on open files is too low, or no rate can be searched for */
 export async function checkPlan(given: Plan): Promise<CheckedPlan> {
   const notes: string[] = [];
   const isLocal = given.agents === undefined;
-  const scenarios = isLocal ? given.scenarios.map((each) => fitToFileLimit(each, (note) => notes.push(note))) : given.scenarios;
+  const wanted = given.maxRate === undefined ? given.scenarios : given.scenarios.map(prepareSearch);
+  const scenarios = isLocal ? wanted.map((each) => fitToFileLimit(each, (note) => notes.push(note))) : wanted;
   const problems = (await Promise.all(scenarios.map(codeProblems))).flat();
   if (isLocal) problems.push(...scenarios.flatMap((scenario) => fileLimitProblems(scenario)));
   if (problems.length > 0) throw new ScenarioError(problems);

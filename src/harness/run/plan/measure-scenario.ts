@@ -17,7 +17,9 @@ import { openStageFile } from '../stage-file.ts';
 import type { ProgressDisplay, RunDisplay } from '../display/display.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { Plan } from './plan.ts';
-import type { SingleOperationPlan } from '../run-options.ts';
+import { describeTry } from '../../report/text/figures/max-rate.ts';
+import type { MaxRateOptions } from '../max-rate/options.ts';
+import type { RunScenarioOptions, SingleOperationPlan } from '../run-options.ts';
 import type { RunRecord } from './run-record.ts';
 
 /** Delay of a scenario's first save. There is nothing to save until its first second has ended. */
@@ -55,7 +57,17 @@ export async function measureScenario(
   using compiler = new CompilerPause();
   using stages = openStageFile(record.folder);
   const hasAllPasses = scenario.passes !== 'timed' && scenario.passes !== 'survey';
-  const title = titleScenario(scenario, plan.scenarios);
+  const name = titleScenario(scenario, plan.scenarios);
+  let title = name;
+  const { maxRate } = plan;
+  const search = async (timed: ValidScenario, options: RunScenarioOptions, settings: MaxRateOptions): Promise<ScenarioResult> => {
+    const { findMaxRate } = await import('../max-rate/find-max-rate.ts');
+    const onTry = (tried: ValidScenario, label: string): void => {
+      shown = tried;
+      title = `${name}, ${label}`;
+    };
+    return findMaxRate(timed, { ...options, maxRate: settings, onTry, onTried: (tried) => progress.note(describeTry(tried)) });
+  };
   try {
     return await runPasses(scenario, {
       folder: record.folder,
@@ -71,6 +83,7 @@ export async function measureScenario(
       fit: plan.fit,
       keepsHeldThresholds: plan.loadSize !== undefined,
       growth: plan.growth,
+      runTimed: maxRate && ((timed, options) => search(timed, options, maxRate)),
       // A hunt and a matrix read no costs, and start many runs.
       singleOperations: stages === undefined && hasAllPasses ? SINGLE_OPERATIONS : undefined,
       onResize: (fitted, note) => {

@@ -20,6 +20,7 @@ import { factsOf } from '../../systems/registry.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import type { LaunchContext } from '../../systems/system-kind.ts';
 import { SystemWatch } from '../../systems/watch.ts';
+import type { SystemStart } from '../kept-system.ts';
 import { findLinkNeed } from '../link-need.ts';
 import type { Observer, ObserverSettings } from '../observers/observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
@@ -45,14 +46,14 @@ export async function launchRun(
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
   const { startedSystem } = options;
-  const isStarting = facts.isLaunched && startedSystem === undefined;
+  const isStarting = facts.isLaunched && startedSystem === undefined && options.keptSystem?.isRunning !== true;
   onStep(isStarting ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
   const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock, signal);
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const settings = observers.reduce<ObserverSettings>((all, each) => ({ ...all, ...each.settings }), {});
   const started = startedSystem
     ? adoptSystem(startedSystem, folder, cleanup)
-    : await startSystem(scenario, folder, options, cleanup, settings);
+    : await startOrKeepSystem(scenario, folder, options, cleanup, settings);
   const generators = await withLeader(started.system.roles, async () =>
     cleanup.adopt(await startGenerators(scenario, folder, options, started, agents, settings), (each) => each.terminate()),
   );
@@ -100,6 +101,17 @@ async function warmUpSystem({ scenario, options, generators }: LaunchedRun): Pro
   if (factsOf(scenario.system).store?.warmUp !== true || !wantsWarmUp || scenario.warmupLimitMs <= 0) return undefined;
   options.onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`, 'warming-up');
   return generators.warmUp(options.signal);
+}
+
+function startOrKeepSystem(
+  scenario: ValidScenario,
+  folder: string,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+  settings: ObserverSettings,
+): Promise<StartedSystem> {
+  const start: SystemStart = (logFolder, stack, own) => startSystem(scenario, logFolder, options, stack, own);
+  return options.keptSystem?.use(settings, start) ?? start(folder, cleanup, settings);
 }
 
 export function startSystem(

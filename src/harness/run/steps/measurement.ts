@@ -21,7 +21,7 @@ import { saturationOf } from '../../load/generators/saturation.ts';
 import { ScheduledWarmUp } from '../../load/generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../../load/generators/steadiness.ts';
 import { droppedProblems, findShortfalls, unfinishedProblems } from '../../load/statistics/arrivals/dropped-arrivals.ts';
-import { StepRecorder } from '../../load/statistics/arrivals/step-recorder.ts';
+import { type MeasuredStep, StepRecorder } from '../../load/statistics/arrivals/step-recorder.ts';
 import { SubjectRecorder } from '../../load/statistics/failures/subject-recorder.ts';
 import { faultFigures } from '../../load/statistics/faults/fault-figures.ts';
 import { judgedBy } from '../../load/statistics/figures/operation-figures.ts';
@@ -35,6 +35,7 @@ import { RequestTimeline } from '../../load/statistics/timelines/request-timelin
 import { UserCounts } from '../../load/statistics/timelines/user-counts.ts';
 import { defaultLimits } from '../../load/users/instrument.ts';
 import { RunMetrics, withFirstScrapes } from '../../observe/metrics/run-metrics.ts';
+import { findMachineLimit, MachineMeter, measureOthersShare } from '../../observe/resources/machine-meter.ts';
 import { describeUnproven } from '../../result/evidence.ts';
 import type { ScenarioResult, Second, SkippedFault } from '../../result/schema.ts';
 import { faultsOf } from '../../scenario/nemesis.ts';
@@ -62,11 +63,23 @@ export async function loadAndBreak(run: LaunchedRun, observers: readonly Observe
   const watches: LoadWatch[] = [];
   let measurement: Measurement | undefined;
   for (const observer of observers) watches.push((await observer.watch?.(run, () => measurement?.elapsedMs ?? 0)) ?? {});
-  measurement = new Measurement({ ...run, metrics }, watches);
+  const { clock, signal, virtualMachine } = run.options;
+  const watchesMachine = run.scenario.saturation !== undefined && virtualMachine === undefined;
+  const machine = watchesMachine
+    ? { meter: new MachineMeter(), othersShare: await measureOthersShare(clock, signal) }
+    : undefined;
+  measurement = new Measurement({ ...run, metrics }, watches, machine);
   return { ...run, measured: await measurement.run() };
 }
 
+/** Tells whether the machine had CPU to spare for a rising load. `othersShare` was measured just before the load. */
+interface MachineWatch {
+  readonly meter: MachineMeter;
+  readonly othersShare: number;
+}
+
 class Measurement {
+  readonly #machine: MachineWatch | undefined;
   readonly #scenario: ValidScenario;
   readonly #options: RunScenarioOptions;
   readonly #parts: LaunchedRun;
@@ -97,7 +110,8 @@ class Measurement {
   /** The active faults, with their labels for the progress line. */
   readonly #lasting = new Map<ScheduledFault, string>();
 
-  constructor(parts: LaunchedRun, watches: readonly LoadWatch[]) {
+  constructor(parts: LaunchedRun, watches: readonly LoadWatch[], machine: MachineWatch | undefined) {
+    this.#machine = machine;
     const { scenario, options } = parts;
     const { clock, signal } = options;
     this.#scenario = scenario;
@@ -228,6 +242,7 @@ class Measurement {
 
   #report(): void {
     const elapsedMs = this.elapsedMs;
+    this.#machine?.meter.sample(elapsedMs);
     const snapshot = this.#recorder.snapshot();
     const phase = this.#tracker.phaseAt(elapsedMs);
     const times = { startedWallMs: this.#startedWallMs, durationMs: elapsedMs };
@@ -357,7 +372,11 @@ class Measurement {
     const scenario = this.#scenario;
     const steps = this.#steps?.measured(load.durationMs);
     const saturation =
-      steps && scenario.saturation && saturationOf(scenario.saturation, steps, load.generators, defaultLimits(scenario));
+      steps &&
+      scenario.saturation &&
+      saturationOf(scenario.saturation, steps, load.generators, defaultLimits(scenario), (step) =>
+        this.#describeMachineLimit(step),
+      );
     const instrument = instrumentOf(this.#recorder.lag, load.generators);
     // In a saturation search, generators are expected to be late under overload, so each rate step is judged separately.
     const late = saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names, instrument.lag.p99);
@@ -401,6 +420,12 @@ class Measurement {
       invalid: [...(droppedLate.length > 0 ? [] : dropped), ...unfinished, ...this.#problems({ faults, skipped })],
       unproven: faults.filter(({ proof }) => !proof.proven && !this.#stop.aborted).map(describeUnproven),
     };
+  }
+
+  #describeMachineLimit({ startMs, endMs }: MeasuredStep): string | undefined {
+    if (this.#machine === undefined) return undefined;
+    const { meter, othersShare } = this.#machine;
+    return findMachineLimit(meter.sharesDuring({ fromMs: startMs, toMs: endMs }), othersShare)?.evidence;
   }
 
   /** Records the iterations for which there was no time, and returns their descriptions. */

@@ -31,9 +31,11 @@ export async function readBackAndStop(run: MeasuredRun, observers: readonly Obse
     problem: `the record of operations could not be completed: ${errorMessage(error)}`,
   }));
   for (const observer of observers) await observer.beforeStop?.(run);
-  if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
-  await options.outsideGuard?.release();
-  await system.stop();
+  if (options.keptSystem === undefined) {
+    if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
+    await options.outsideGuard?.release();
+    await system.stop();
+  }
   return { ...run, histories, checks: [...verified, ...asserted], teardownProblem, notes };
 }
 

@@ -49,6 +49,8 @@ import { loadsTable } from '../../text/figures/loads-table.ts';
 import { logSection } from '../../text/sections/logs.ts';
 import { memberAlarms, scenarioAlarms } from '../../text/sections/alarms.ts';
 import { networkSection } from '../../text/sections/network.ts';
+import { maxRateCharts } from '../charts/max-rate-charts.ts';
+import { maxRateSection } from '../../text/sections/max-rate.ts';
 import { saturationSection } from '../../text/sections/saturation.ts';
 import { section } from '../../text/layout/block.ts';
 import { thresholdSection } from '../../text/sections/thresholds.ts';
@@ -71,6 +73,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   const { link, isUnderWay } = context;
   const requests = asRequests(scenario);
   return [
+    ['max-rate', 'Highest rate', maxRatePart(scenario, context)],
     ['growth', 'Growth', growthPart(scenario.dataGrowth)],
     ['calls', 'Calls', callsPart(scenario)],
     ['background', 'Background work', ledgerPart(scenario, context)],
@@ -184,6 +187,11 @@ function networkPart(scenario: ScenarioResult, context: ScenarioContext): Part {
   if (scenario.network?.some((load) => load.bytesSent + load.bytesReceived + load.connections > 0) !== true) return undefined;
   const charts = drawn(byteCharts(scenario, pointsOf(scenario, context.mostPoints), context.group), context, 'bytes a second');
   return sectionPart(networkSection(scenario), { charts });
+}
+
+function maxRatePart(scenario: ScenarioResult, context: ScenarioContext): Part {
+  const { maxRate } = scenario;
+  return maxRate && sectionPart(maxRateSection(scenario), { charts: drawn(maxRateCharts(maxRate), context) });
 }
 
 function kneePart(scenario: ScenarioResult, context: ScenarioContext): Part {

@@ -44,6 +44,7 @@ import { describeSlowRoutes } from '../causes/slow-routes.ts';
 import { describeConditions, describeCrowding } from '../figures/run-conditions.ts';
 import { describeFaultCosts, describeOperationCosts } from '../sections/costs.ts';
 import { briefThresholds } from '../sections/thresholds.ts';
+import { maxRateBlocks } from '../sections/max-rate.ts';
 import { saturationSection } from '../sections/saturation.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
@@ -70,6 +71,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { kind: 'heading', text: quote(scenario.name), facts: scenarioFacts(scenario) },
     ...alarm(scenario),
     OPTIONAL_GAP,
+    ...maxRateBlocks(scenario),
     ...figureBlocks(scenario, shortFigures(scenario), true),
     saturationSection(scenario),
     ...(scenario.dataGrowth === undefined ? [] : [GAP, growthTable(scenario.dataGrowth)]),

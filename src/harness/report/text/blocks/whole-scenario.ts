@@ -27,6 +27,7 @@ import { generatorSection } from '../sections/generator.ts';
 import { latencySection } from '../sections/latency.ts';
 import { logSection } from '../sections/logs.ts';
 import { networkSection } from '../sections/network.ts';
+import { maxRateSection } from '../sections/max-rate.ts';
 import { saturationSection } from '../sections/saturation.ts';
 import { thresholdSection } from '../sections/thresholds.ts';
 import { describeSetting, totalSection } from '../sections/totals.ts';
@@ -64,6 +65,7 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     survey?.suite ? describeSuite(survey).map(toParagraph) : totalSection(scenario),
     loadsTable(scenario),
     saturationSection(scenario),
+    maxRateSection(scenario),
     latencySection(latencies, width, hasMark(figures.table, FEW_MARK)),
     otherNamesHint(scenario).map(toParagraph),
     networkSection(scenario),

@@ -56,7 +56,10 @@ function describeStep(step: Saturation['steps'][number]): Row {
       ...[step.p50, step.p99, step.max].map((ms) => formatLatency(ms)),
       formatCount(step.errors),
       formatCount(step.dropped),
-      { text: series([...doubt, ...step.reasons]), tone: step.generator === undefined ? 'faint' : 'doubtful' },
+      {
+        text: series([...doubt, ...step.reasons, ...(step.machine === undefined ? [] : [step.machine])]),
+        tone: step.generator === undefined ? 'faint' : 'doubtful',
+      },
     ],
   };
 }
