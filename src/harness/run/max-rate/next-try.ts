@@ -6,6 +6,8 @@ import type { RateTry } from '../../result/parts/max-rate.ts';
 export const PRECISION = 1.1;
 /** Factor between tries until one fails. A larger one saves tries, but overloads the system more. */
 const GROWTH = 3;
+/** Largest factor between tries while the system is mostly idle. */
+const IDLE_GROWTH = 10;
 /** Factor between tries while none has held. */
 const DESCENT = 4;
 /** Lowest rate of a try, per second, unless the search began near it. Lower rates need very long tries. */
@@ -19,7 +21,7 @@ const AROUND_THROUGHPUT = [0.96, 1.04];
 /** A range of more than this factor takes three or more tries to narrow. */
 const WIDE_RANGE = 1.5;
 
-export type JudgedRate = Pick<RateTry, 'rate' | 'achieved' | 'held' | 'isConfirmation'>;
+export type JudgedRate = Pick<RateTry, 'rate' | 'achieved' | 'held' | 'isConfirmation' | 'max' | 'p50'>;
 
 export interface PlannedTry {
   readonly kind: 'try';
@@ -56,7 +58,7 @@ export function chooseNextTry(tries: readonly JudgedRate[], firstRate: number): 
 
 function chooseWithoutLimit(tries: readonly JudgedRate[], firstRate: number): NextStep {
   const { held, failed } = findRange(tries);
-  if (failed === undefined) return planTry(held === undefined ? firstRate : held.rate * GROWTH, false);
+  if (failed === undefined) return planTry(held === undefined ? firstRate : chooseHigher(held), false);
   if (held === undefined) return descend(failed, firstRate);
 
   const isNarrow = failed.rate <= held.rate * PRECISION;
@@ -67,6 +69,12 @@ function chooseWithoutLimit(tries: readonly JudgedRate[], firstRate: number): Ne
   if (!isNarrow) return planTry(chooseBetween(held, failed, tries), failed.isConfirmation);
   if (held.isConfirmation && held === tries.at(-1)) return { kind: 'end', outcome: 'found' };
   return planTry(held.rate, true);
+}
+
+/** Even a system that serves one request at a time keeps up with one for each response time, so that rate is a safe leap. */
+function chooseHigher({ rate, p50, max }: JudgedRate): number {
+  const serialRate = 1_000 / (p50 ?? max ?? Infinity);
+  return Math.max(GROWTH * rate, Math.min(IDLE_GROWTH * rate, serialRate));
 }
 
 function descend(failed: JudgedRate, firstRate: number): NextStep {

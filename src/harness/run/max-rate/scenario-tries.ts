@@ -22,7 +22,7 @@ import { failedResult } from '../scenario-result.ts';
 import { endsSearch, judgeTry } from './judge-try.ts';
 import { findLimitingResource } from './limiting-resource.ts';
 import type { MaxRateOptions } from './options.ts';
-import type { PlayedTry, TriedSystem, TryOrder } from './search.ts';
+import type { PlayedTry, TriedSystem, TryOrder } from './tried-system.ts';
 import { shareRate, toTryScenario } from './try-scenario.ts';
 
 /** A queue lengthens the slow iterations of an overloaded try, but hardly its quickest. This bounds the estimate by that one. */
