@@ -74,9 +74,23 @@ const hideInShellCommand: HidingRule = (command, onSecret) => {
   return command;
 };
 
+const hideSettingValue = (name: string, value: string, onSecret: OnSecret): string =>
+  isPassword(name, value) ? hidePassword(value, onSecret) : hideInUrls(value, onSecret);
+
+const hideSetting: HidingRule = (setting, onSecret) => {
+  const [, name = '', values = setting] = /^([^=]*)=(.*)$/s.exec(setting) ?? [];
+  const shown = values.split(/(?<!\\),/).map((value) => hideSettingValue(name, value, onSecret));
+  return setting.slice(0, setting.length - values.length) + shown.join(',');
+};
+
+/** Returns one value of `sweep --vary` without its secrets. */
+export function showSetting(name: string, value: string): string {
+  return hideSettingValue(name, value, () => {});
+}
+
 /** Placeholders of values that say what to do and where, and hold no credential. */
 const HARMLESS = `N D R DURATION SIZE BYTES SHARE PERCENT RATIO SEED I/N N[/s|/min] D:N[/s] D:USERS [KIND:]SHARE [METRIC:]EXPR
-  SHARE|DURATION FILE FILE.ts DIR PATH GLOB NAME[=FILE] FILE|URL WHERE KIND=WHERE IMAGE OS/CPU REF COMMIT
+  SHARE|DURATION FILE FILE.ts DIR PATH GLOB NAME[=FILE] FILE|URL WHERE KIND=WHERE IMAGE OS/CPU REF REF..REF COMMIT
   PORT HOST:PORT [HOST:]PORT HOST:PORT,... HOST:PORT:ADDRESS ID=HOST:PORT ID=HOST:PORT,...
   NAME NAMES ID KIND KINDS LIST METHOD MODEL M FORMAT PATTERN TESTS DEPENDENCY WEAKNESS LABEL=VALUE TAINT
   kubernetes[=CONTEXT] on|off true|false own|head absent|unknown windtunnel|etcd`.split(/\s+/);
@@ -92,6 +106,7 @@ const RULES: ReadonlyMap<string, HidingRule> = new Map<string, HidingRule>([
   ['NAME:PASSWORD', shownUser],
   ['PHRASE', hidePassword],
   ['NAME=VALUE', hideField],
+  ['NAME=VALUE,...', hideSetting],
   ['KEY=VALUE', hideAssignment],
   ['COMMAND', hideInShellCommand],
   // `setVariables` and `rememberSecretsOf` decide whether other texts are searched for the value.

@@ -10,7 +10,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 /** The folders of `src/harness`, from the top down. */
 const HARNESS =
-  'gate explore inputs run survey report compare benchmarks verdict observe load check scenario k6 faults workloads systems links history result options'.split(
+  'sweep gate explore inputs run survey report compare benchmarks verdict observe load check scenario k6 faults workloads systems links history result options'.split(
     ' ',
   );
 

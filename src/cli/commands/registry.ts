@@ -25,8 +25,9 @@ export const COMMANDS: readonly Entry[] = [
     listed('hunt', 'SYSTEM', "Search for faults that break a system, and reduce them to a small case", async () => (await import('./hunt.ts')).hunt),
     listed('check', 'HISTORY...', 'Check recorded histories', async () => (await import('./check.ts')).check),
   ]),
-  ...everyday('Compare commits', [
+  ...everyday('Compare commits and settings', [
     listed('gate', '[SYSTEM] --base REF', 'Measure two commits side by side, and say whether anything got slower', async () => (await import('./gate.ts')).gate),
+    listed('sweep', '[SYSTEM] --vary NAME=VALUE,...', 'Measure settings, versions or commits in turns, and say how they differ', async () => (await import('./sweep.ts')).sweep),
     listed('micro', '[PATTERN]', 'Run microbenchmarks', async () => (await import('./micro.ts')).micro),
     listed('compare', 'BASE HEAD [HEAD...]', 'Compare two recorded results', async () => (await import('./compare.ts')).compare),
     listed('history', '[FILE...]', 'Show how results moved over time, and where they seem to have changed', async () => (await import('./history.ts')).history),

@@ -42,6 +42,8 @@ export interface ChildRunOptions<Result> {
    * Default: reads the result that `serveOrder` wrote.
    */
   readonly readResult?: (temporaryFolder: string) => Promise<Result | undefined>;
+  /** Default: the folder of this process. */
+  readonly cwd?: string | undefined;
   /** Added to the environment of this process. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly stdout: OutputUse;
@@ -107,11 +109,12 @@ export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRu
 }
 
 function startChild(folder: string, options: ChildRunOptions<unknown>): Program {
-  const { command, order, env, stdout, stderr, detached = false, onMessage } = options;
+  const { command, order, cwd, env, stdout, stderr, detached = false, onMessage } = options;
   if (order !== undefined) writeFileSync(join(folder, CHILD_FILES.order), serialize(order), { mode: 0o600 });
   const output = openSync(join(folder, CHILD_FILES.output), 'a');
   try {
     return startProgram(order === undefined ? command : [...command, folder], {
+      cwd,
       env: { ...process.env, ...env },
       stdio: [
         // Nothing is written to this pipe. When it closes, the child knows that its parent is gone.

@@ -6,12 +6,12 @@ import type { Clock } from '../../runtime/clock.ts';
 import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { readRun, RUN_FILE } from '../result/storage/files.ts';
 import type { Run } from '../result/schema.ts';
-import { type ChildOutcome, startChildRun } from './child-run.ts';
+import { type ChildOutcome, type ChildRunOptions, startChildRun } from './child-run.ts';
 
 /** Names a folder of results into which a run writes directly, without making a folder of its own. */
 export const RESULT_FOLDER_VARIABLE = 'WINDTUNNEL_RESULT_FOLDER';
 
-export interface RunFileOptions {
+export interface RunFileOptions extends Pick<ChildRunOptions<Run>, 'cwd' | 'env'> {
   readonly seed: number;
   /** Folder for run.json, the report and the logs. It must exist. */
   readonly folder: string;
@@ -26,13 +26,19 @@ export interface RunFileOptions {
 
 /** Runs the file, and prints nothing. */
 export function runScenarioFile(file: string, options: RunFileOptions): Promise<ChildOutcome<Run>> {
-  const { seed, folder, timeoutMs, clock, signal, keepsTraces = false } = options;
-  const args = ['run', file, `--seed=${seed}`, ...(keepsTraces ? [] : ['--traces=off']), `--results=${folder}`];
+  return runInChild([file], options);
+}
+
+/** Like `runScenarioFile`, for any arguments of `run`. */
+export function runInChild(given: readonly string[], options: RunFileOptions): Promise<ChildOutcome<Run>> {
+  const { seed, folder, timeoutMs, cwd, env, clock, signal, keepsTraces = false } = options;
+  const args = ['run', ...given, `--seed=${seed}`, ...(keepsTraces ? [] : ['--traces=off']), `--results=${folder}`];
   return startChildRun({
     command: [process.execPath, ...process.execArgv, windtunnelProgram(), ...args],
     readResult: () => readRun(join(folder, RUN_FILE)),
     // Disable GitHub's job summary. Otherwise each of hundreds of tries would add its own summary to the CI job.
-    env: { GITHUB_STEP_SUMMARY: '', [RESULT_FOLDER_VARIABLE]: folder },
+    env: { ...env, GITHUB_STEP_SUMMARY: '', [RESULT_FOLDER_VARIABLE]: folder },
+    cwd,
     stdout: 'ignore',
     stderr: 'capture',
     signal,

@@ -31,6 +31,7 @@ const COMMANDS: Record<string, CommandCase> = {
     orders: undefined,
     codeIfWatched: 96,
   },
+  sweep: { args: () => ['sweep', ...SCRIPT, '--vary', 'MODE=a,b', '--rounds', '1'], orders: 2 * ITERATIONS },
   hunt: { args: () => ['hunt', ...ORDERS, '--budget', '1s', '--duration', '10s', '--faults', 'pause'], orders: undefined },
   resilience: { args: () => ['resilience', ...ORDERS, '--only', 'restart'], orders: undefined },
 };

@@ -45,6 +45,8 @@ export interface TreeOptions extends Measured {
   readonly prepare: string | undefined;
   /** Runs when both commits are checked out, before anything is installed. May throw to stop there. */
   readonly beforeInstall?: (trees: Trees) => Promise<void>;
+  /** Whether only HEAD will run. BASE then only says which packages the user's own environment has. */
+  readonly skipsBase?: boolean;
   /** Whether scenarios may go on without a BASE that cannot be installed or built. */
   readonly excusesBase?: (trees: Trees) => Promise<boolean>;
   readonly folder: string;
@@ -124,7 +126,7 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
     if (error instanceof HinderedError || error.cause instanceof HinderedError) throw error;
     throw new TreeError(`${error.message}\n${WITHOUT_BASE_ADVICE}`, { cause: error });
   };
-  const baseFailure = pythonFailure ?? (await installAndBuild('base').catch(excuse));
+  const baseFailure = pythonFailure ?? (options.skipsBase === true ? undefined : await installAndBuild('base').catch(excuse));
   await installAndBuild('head');
   if (areScriptsBroken) isolation.warnings = [...(isolation.warnings ?? []), WITHOUT_SCRIPTS];
   // Where both builds have left the same server, that of HEAD counts.

@@ -7,6 +7,7 @@ import { COMPARISON_VERSION, comparisonSchema } from '../documents/comparison.ts
 import { GATE_VERSION, gateSchema } from '../documents/gate.ts';
 import { HUNT_VERSION, huntSchema } from '../documents/hunt.ts';
 import { RESILIENCE_VERSION, resilienceSchema } from '../documents/resilience.ts';
+import { SWEEP_VERSION, sweepSchema } from '../documents/sweep.ts';
 import { runSchema, SCHEMA_VERSION } from '../schema.ts';
 import { TRENDS_VERSION, trendsSchema } from '../documents/trends.ts';
 
@@ -48,6 +49,11 @@ export const PUBLISHED: Readonly<Record<string, Published>> = {
     schema: resilienceSchema,
     title: `Windtunnel resilience, schema version ${RESILIENCE_VERSION}`,
     description: 'The matrix of windtunnel resilience, and its weaknesses: resilience.json.',
+  },
+  'sweep.schema.json': {
+    schema: sweepSchema,
+    title: `Windtunnel sweep, schema version ${SWEEP_VERSION}`,
+    description: 'Variants measured in turns: sweep.json, and what windtunnel sweep --format json prints.',
   },
   'history.schema.json': {
     schema: trendsSchema,

@@ -26,6 +26,8 @@ export interface TreeSandboxOptions extends Pick<SandboxOptions, 'clock' | 'sign
   /** The folder of the other commit, which the programs cannot change. */
   readonly other?: string | undefined;
   readonly checkout: string;
+  /** The temporary folder of the programs. Default: one beside `tree`. */
+  readonly temporary?: string;
   /** See `TreeEntrance`. Default: `folder`. */
   readonly socketFolder?: string;
 }
@@ -127,7 +129,7 @@ export class TreeSandbox implements AsyncDisposable, TreeEntrance {
   async #open(): Promise<{ sandbox: Sandbox; guard: Guard }> {
     const { folder, tree, other, checkout, clock, signal, onNote } = this.#options;
     // A build renames files from its temporary folder into the tree, so both must be on one mount.
-    const temporary = `${tree}-tmp`;
+    const temporary = this.#options.temporary ?? `${tree}-tmp`;
     mkdirSync(temporary, { recursive: true });
     const covered = other === undefined ? [] : [other, realPath(pythonFolder(other))].filter((path) => existsSync(path));
     const folders = { project: [], kept: [folder, this.socketFolder], covered, temporary, settings: [tree, checkout] };

@@ -16,7 +16,15 @@ export class BenchmarkProcessError extends ExperimentError {
   override readonly name = 'BenchmarkProcessError';
 }
 
-export interface BenchmarkProcessOptions {
+/** The settings in which a variant of a sweep differs from the others. */
+export interface SideSettings {
+  /** Added to the environment. */
+  readonly variables?: Readonly<Record<string, string>> | undefined;
+  /** The path of the program that runs the benchmark. Default: our own Node. */
+  readonly node?: string | undefined;
+}
+
+export interface BenchmarkProcessOptions extends SideSettings {
   readonly side: string;
   readonly folder: string;
   /** Root of the user's checkout. The process refuses to load modules from there, because they may not match the commit. */
@@ -44,7 +52,7 @@ export class BenchmarkProcess {
     this.#options = options;
     const source = sourcePath('harness/gate/subjects/benchmarks/benchmark-program.ts');
     const command = pinned(options.core, [
-      process.execPath,
+      options.node ?? process.execPath,
       ...NODE_FLAGS,
       source,
       options.folder,
@@ -52,7 +60,7 @@ export class BenchmarkProcess {
     ]);
     const program = startInTree(command, {
       cwd: options.folder,
-      env: { ...process.env, PATH: pathForTree(options.folder, options.checkout) },
+      env: { ...process.env, PATH: pathForTree(options.folder, options.checkout), ...options.variables },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // Use a separate process group, so that Ctrl-C in a terminal does not kill the child before it has closed the suite.
       detached: true,

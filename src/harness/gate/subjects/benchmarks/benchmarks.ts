@@ -9,7 +9,7 @@ import { kindOf } from '../../../benchmarks/micro/file-kind.ts';
 import { isExcludedBy } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
 import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
-import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
+import { type BenchmarkPair, type BenchmarkSide, placeOfSide, type Projects, type Side } from './paired-round.ts';
 import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
 import { type BenchmarkReply, SLOW_CALL_MS } from './benchmark-protocol.ts';
 import type { Injection } from './injection.ts';
@@ -146,7 +146,7 @@ interface SideList {
  * Lists one side's benchmarks. The files are loaded in one process. If a file makes that process crash or hang, a new process
  * takes over.
  */
-async function listSide(
+export async function listSide(
   side: Side,
   projects: Projects,
   { patterns, filter = '' }: Selection,
@@ -158,14 +158,7 @@ async function listSide(
   const [waiting, skipped] = [[...files.files], [...files.skipped]];
   while (waiting.length > 0) {
     await using cleanup = new AsyncDisposableStack();
-    const process = new BenchmarkProcess({
-      side,
-      folder: projects[side],
-      checkout: projects.checkout,
-      core: undefined,
-      clock,
-      signal,
-    });
+    const process = new BenchmarkProcess({ ...placeOfSide(projects, side), core: undefined, clock, signal });
     cleanup.defer(() => process.close());
     for (let isReusable = true; isReusable && process.isAlive && waiting.length > 0;) {
       const file = known(waiting.shift(), 'one is waiting');
@@ -247,13 +240,7 @@ async function preparePair(
   const { core, spareCore } = surroundings;
   await using cleanup = new AsyncDisposableStack();
   const begin = async (side: Side, on: number | undefined) => {
-    const process = new BenchmarkProcess({
-      ...surroundings,
-      side,
-      folder: projects[side],
-      checkout: projects.checkout,
-      core: on,
-    });
+    const process = new BenchmarkProcess({ ...surroundings, ...placeOfSide(projects, side), core: on });
     cleanup.defer(() => process.close());
     await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name, callsOthers }, 'prepared');
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };

@@ -4,7 +4,7 @@ import type { Pair, Surroundings } from '../../../compare/rounds/experiment.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';
 import { SLOW_CALL_MS } from './benchmark-protocol.ts';
 import { both } from './benchmarks.ts';
-import { type BenchmarkPair, type Side } from './paired-round.ts';
+import { type BenchmarkPair, placeOfSide, type Side } from './paired-round.ts';
 
 /** Neither a cold process nor a busy machine explains this factor. */
 const MIN_FACTOR = 10;
@@ -24,7 +24,7 @@ export async function playLopsidedRound(pair: BenchmarkPair, surroundings: Surro
   const { random, spareCore } = surroundings;
   const measure = async (side: Side, core: number | undefined): Promise<number> => {
     await using cleanup = new AsyncDisposableStack();
-    const process = new BenchmarkProcess({ ...surroundings, side, core, folder: projects[side], checkout: projects.checkout });
+    const process = new BenchmarkProcess({ ...surroundings, ...placeOfSide(projects, side), core });
     cleanup.defer(() => process.close());
     const { file, name = pair.name, calls, sampleMs, injected } = pair[side];
     await process.ask({ do: 'prepare', file, name, callsOthers }, 'prepared');

@@ -3,7 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
-import { BenchmarkProcess } from './benchmark-process.ts';
+import { BenchmarkProcess, type BenchmarkProcessOptions, type SideSettings } from './benchmark-process.ts';
 import type { Injected, Sample } from './benchmark-protocol.ts';
 
 export const SIDES = ['base', 'head'] as const;
@@ -38,6 +38,14 @@ const RETAINING_MS = 90;
 export interface Projects extends Readonly<Record<Side, string>> {
   /** The checkout in which the gate was started. Neither side may load modules from it. */
   readonly checkout?: string | undefined;
+  /** Set if the sides are variants of a sweep. Errors then have their names. */
+  readonly variants?: Readonly<Record<Side, SideSettings & { readonly name: string }>>;
+}
+
+/** Returns where and with which settings the process of a side runs. */
+export function placeOfSide(projects: Projects, side: Side): Omit<BenchmarkProcessOptions, 'core' | 'clock' | 'signal'> {
+  const { name = side, variables, node } = projects.variants?.[side] ?? {};
+  return { side: name, folder: projects[side], checkout: projects.checkout, variables, node };
 }
 
 export interface BenchmarkSide {
@@ -95,7 +103,7 @@ export async function playPairedRound(
   };
   await using cleanup = new AsyncDisposableStack();
   const ready = async (side: Side, on: number | undefined) => {
-    const process = new BenchmarkProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
+    const process = new BenchmarkProcess({ ...placeOfSide(projects, side), core: on, clock, signal });
     cleanup.defer(() => process.close());
     processes.set(side, process);
     await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name, callsOthers }, 'prepared');

@@ -32,6 +32,8 @@ export interface CommandOptions {
   readonly tree: Pick<Tree, 'folder' | 'project'>;
   /** Root of the user's checkout, whose programs the command must not run. */
   readonly checkout?: string | undefined;
+  /** Added to the environment. */
+  readonly variables?: Readonly<Record<string, string>>;
   /** Folder for temporary files. */
   readonly folder: string;
   /** The command is killed after this time. */
@@ -64,6 +66,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
     const env = {
       ...process.env,
       ...environmentForTree(options.tree.project, options.checkout ?? folder),
+      ...options.variables,
       WINDTUNNEL_OUTPUT: path,
     };
     const printed = await execute(merge + line, env, options);

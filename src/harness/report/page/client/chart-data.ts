@@ -10,6 +10,8 @@ export interface ChartSeries {
   readonly style: 'line' | 'area' | 'dashed' | 'dotted' | 'thin' | 'points';
   /** One value per entry of the chart's `at`. Null where nothing was measured. */
   readonly values: readonly (number | null)[];
+  /** The interval of each value, which is drawn as a bar. */
+  readonly intervals?: readonly (readonly [low: number, high: number] | null)[];
 }
 
 /** A request with a trace on the page. */
@@ -32,8 +34,9 @@ export interface ChartData {
    * - `rate`: operations per second.
    * - `duration`: milliseconds, logarithmic.
    * - `result`: number of a result, from 1.
+   * - `setting`: number of a value of a sweep's setting, from 1.
    */
-  readonly x: 'time' | 'rarity' | 'rate' | 'duration' | 'result';
+  readonly x: 'time' | 'rarity' | 'rate' | 'duration' | 'result' | 'setting';
   readonly names?: readonly string[];
   readonly unit: 'ms' | 'per second' | 'cores' | 'ns' | 'bytes' | 'per operation' | 'share' | 'value' | 'count';
   /** 'log' for values that span decades. They must be above 0. */

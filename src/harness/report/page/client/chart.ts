@@ -2,6 +2,7 @@
 
 import type Plot from 'uplot';
 import type { ChartData, ChartSeries, Shown } from './chart-data.ts';
+import { drawIntervals, intervalEnds } from './intervals.ts';
 import { markMoments, namesHeight, shadeMoments } from './moments.ts';
 import { colourOf } from './theme.ts';
 import { logRange, percentileText, positionText, tickText } from './values.ts';
@@ -40,7 +41,11 @@ export function createChart(element: HTMLElement, shown: Shown<ChartData>, hooks
     hooks: {
       ...hooks,
       drawClear: [(plot) => shown.moments && shadeMoments(plot, shown.moments)],
-      draw: [(plot) => shown.moments && markMoments(plot, shown.moments, chart.named === true), ...(hooks.draw ?? [])],
+      draw: [
+        (plot) => shown.moments && markMoments(plot, shown.moments, chart.named === true),
+        (plot) => drawIntervals(plot, shown.data),
+        ...(hooks.draw ?? []),
+      ],
     },
   };
   return new uPlot(options, chartNumbers(chart), element);
@@ -79,13 +84,15 @@ export function timeScale(shown: Shown<{ readonly at: readonly number[] }>): Plo
 function xScale({ x }: ChartData): Plot.Scale {
   if (x === 'rarity' || x === 'duration') return { time: false, distr: 3, log: 10, range: (_, min, max) => [min, max] };
   // Leaves room for the names of the first and last results.
-  if (x === 'result') return { time: false, range: (_, min, max) => [min - 0.5, max + 0.5] };
+  if (x === 'result' || x === 'setting') return { time: false, range: (_, min, max) => [min - 0.5, max + 0.5] };
   return { time: false };
 }
 
 function yScale(shown: Shown<ChartData>): Plot.Scale {
-  if (shown.data.scale === 'log') return { distr: 3, log: 10, range: (_, min, max) => logRange(shown.data, min, max) };
-  return { range: (_, __, max) => [0, Math.max(max, Number.MIN_VALUE) * 1.08] };
+  const ends = intervalEnds(shown.data);
+  if (shown.data.scale === 'log')
+    return { distr: 3, log: 10, range: (_, min, max) => logRange(shown.data, Math.min(min, ...ends), Math.max(max, ...ends)) };
+  return { range: (_, __, max) => [0, Math.max(max, ...ends, Number.MIN_VALUE) * 1.08] };
 }
 
 function axis(): Plot.Axis {
@@ -101,7 +108,12 @@ export function xAxis(chart: Pick<ChartData, 'x' | 'names'>): Plot.Axis {
   }
   if (x !== 'rarity') {
     const values = (_: Plot, splits: number[]) => splits.map((at) => positionText(chart, at));
-    const steps = { time: { incrs: TIME_STEPS }, result: { incrs: RESULT_STEPS, space: 120 }, rate: {} };
+    const steps = {
+      time: { incrs: TIME_STEPS },
+      result: { incrs: RESULT_STEPS, space: 120 },
+      setting: { incrs: RESULT_STEPS },
+      rate: {},
+    };
     return { ...axis(), size: 26, space: 56, values, ...steps[x] };
   }
   return {
@@ -161,7 +173,10 @@ function seriesOf(chart: ChartData, { label, colour, style }: ChartSeries): Plot
     stroke: () => colourOf(colour),
     width: style === 'thin' ? 1 : chart.at.length > 300 ? 1.5 : 2,
     // Mark the measured points, because nothing was measured on the line between two rates or two results.
-    points: { show: chart.x === 'rate' || (chart.x === 'result' && style === 'line'), filter: pointsToShow },
+    points: {
+      show: chart.x === 'rate' || chart.x === 'setting' || (chart.x === 'result' && style === 'line'),
+      filter: pointsToShow,
+    },
     ...(style === 'area' && { fill: () => `${colourOf(colour)}22` }),
     ...(dash !== undefined && { dash }),
   };

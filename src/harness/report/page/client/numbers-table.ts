@@ -12,6 +12,7 @@ const HEADS: Record<ChartData['x'], string> = {
   duration: 'response time',
   rate: 'rate',
   result: 'result',
+  setting: 'value',
 };
 
 export function chartTable(chart: ChartData): HTMLElement {

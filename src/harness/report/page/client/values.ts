@@ -45,7 +45,7 @@ export function tickText(chart: Pick<ChartData, 'unit'>, value: number): string 
 /** Formats a position on the x axis, such as '8.5s', '2m', '2m05s', 'p99.9', '800/s', or the name of a result. */
 export function positionText(chart: Pick<ChartData, 'x' | 'names'>, x: number): string {
   // Positions between two results have no name.
-  if (chart.x === 'result') return chart.names?.[x - 1] ?? '';
+  if (chart.x === 'result' || chart.x === 'setting') return chart.names?.[x - 1] ?? '';
   if (chart.x === 'rate') return `${formatRate(x)}/s`;
   if (chart.x === 'duration') return tickText({ unit: 'ms' }, x);
   if (chart.x === 'rarity') return x <= 1 ? 'min' : `p${percentileText(x)}`;

@@ -1,0 +1,39 @@
+// Installs the versions of npm packages and of Node that `--vary npm:NAME=...` asks for.
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { runInSandbox } from '../gate/trees/run-in-sandbox.ts';
+import { TreeError } from '../gate/trees/run-in-tree.ts';
+
+interface InstallOptions {
+  /** The variant's project, whose sandbox runs npm. */
+  readonly project: string;
+  readonly signal: AbortSignal;
+}
+
+const NPM_INSTALL = ['npm', 'install', '--no-save', '--no-audit', '--no-fund'];
+
+/**
+ * Installs a version of Node into `folder`, and resolves with the path of its program. The package `node` would need an install
+ * script, only to fetch the package of this platform.
+ * @throws TreeError
+ */
+export async function installNode(version: string, options: InstallOptions & { readonly folder: string }): Promise<string> {
+  const { folder, project, signal } = options;
+  const platform = `${process.platform}-${process.arch}`;
+  const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
+  const prefix = join(folder, 'node');
+  await runInSandbox('install', [...NPM_INSTALL, '--prefix', prefix, `${name}@${version}`], { cwd: project, signal });
+  const program = join(prefix, 'node_modules', name, 'bin', 'node');
+  if (!existsSync(program)) throw new TreeError(`the package ${name}@${version} has no program bin/node`);
+  return program;
+}
+
+/** Replaces packages in the variant's copy of the project. @throws TreeError */
+export async function installPackages(versions: Readonly<Record<string, string>>, options: InstallOptions): Promise<void> {
+  const specifiers = Object.entries(versions).map(([name, version]) => `${name}@${version}`);
+  if (specifiers.length === 0) return;
+  const { project, signal } = options;
+  // Another package may name a range of versions as its peer, which the user has chosen to leave.
+  await runInSandbox('install', [...NPM_INSTALL, '--force', ...specifiers], { cwd: project, signal });
+}
