@@ -81,7 +81,7 @@ describe('layers', () => {
 
   test.each([
     ['report', 'formats page text'],
-    ['compare', 'trends recorded rounds plans figures statistics'],
+    ['compare', 'variants trends recorded rounds plans figures statistics'],
     ['benchmarks', 'micro formats'],
     ['observe', 'findings ledger calls costs profiles sqlite resources script-outputs stack traces otlp logs metrics'],
     ['load', 'generators users statistics'],

@@ -32,7 +32,7 @@ const WRITERS: Listing = {
     explore/resilience/command/write-reports run/plan/run-record k6/console
     run/serve-order load/statistics/files/detail-log load/statistics/files/point-files load/statistics/files/request-log
     observe/metrics/record observe/profiles/profiler systems/members/log-file`,
-  'gets documents or spans without secrets': `cli/gate/gate-reports gate/gate-files observe/traces/trace-file report/page/write-page
+  'gets documents or spans without secrets': `cli/gate/gate-reports gate/gate-files sweep/sweep-files observe/traces/trace-file report/page/write-page
     result/storage/files result/storage/whole-file run/display/job-summary run/display/make-report run/display/terminal-display`,
   'checkers need the real values of a history': 'history/writer load/generators/agents/agent cli/commands/check',
   "keeps a message that was taken from a user's queue, whole and outside the results": 'workloads/checked/queue-guard',

@@ -1,9 +1,8 @@
 // Installs the versions of npm packages and of Node that `--vary npm:NAME=...` asks for.
 
-import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runInSandbox } from '../gate/trees/run-in-sandbox.ts';
-import { TreeError } from '../gate/trees/run-in-tree.ts';
 
 interface InstallOptions {
   /** The variant's project, whose sandbox runs npm. */
@@ -11,22 +10,30 @@ interface InstallOptions {
   readonly signal: AbortSignal;
 }
 
+export interface InstalledNode {
+  readonly node: string;
+  readonly nodeVersion: string;
+}
+
 const NPM_INSTALL = ['npm', 'install', '--no-save', '--no-audit', '--no-fund'];
 
 /**
- * Installs a version of Node into `folder`, and resolves with the path of its program. The package `node` would need an install
+ * Installs a version of Node into `folder`, and resolves with its program and its exact version. The package `node` would need an install
  * script, only to fetch the package of this platform.
  * @throws TreeError
  */
-export async function installNode(version: string, options: InstallOptions & { readonly folder: string }): Promise<string> {
+export async function installNode(
+  version: string,
+  options: InstallOptions & { readonly folder: string },
+): Promise<InstalledNode> {
   const { folder, project, signal } = options;
   const platform = `${process.platform}-${process.arch}`;
   const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
   const prefix = join(folder, 'node');
   await runInSandbox('install', [...NPM_INSTALL, '--prefix', prefix, `${name}@${version}`], { cwd: project, signal });
-  const program = join(prefix, 'node_modules', name, 'bin', 'node');
-  if (!existsSync(program)) throw new TreeError(`the package ${name}@${version} has no program bin/node`);
-  return program;
+  const installed = join(prefix, 'node_modules', name);
+  const manifest = JSON.parse(await readFile(join(installed, 'package.json'), 'utf8')) as { readonly version: string };
+  return { node: join(installed, 'bin', 'node'), nodeVersion: manifest.version };
 }
 
 /** Replaces packages in the variant's copy of the project. @throws TreeError */

@@ -110,7 +110,7 @@ describe('the rounds', () => {
     expect(turns.filter((variant) => variant === 0)).toHaveLength(1);
     expect(sweep.exit.code).toBe(EXIT.passed);
     expect(screenOf(sweep)).toMatch(
-      /N=0: no pool\s+N=3: the build failed\s+N=1 is the best of the 2 variants that can be ranked/,
+      /N=0: no pool\s+N=3: the build failed\s+N=1 is the best of the 2 variants that can be ranked[^]*measured 2 of 4 variants/,
     );
   });
 
@@ -138,6 +138,12 @@ test.each([
 ])('variants with the problems %j end the sweep with %d', async (kinds, code) => {
   const read = ({ variant }) => ({ ...timed(1), problem: kinds[variant] && { kind: kinds[variant], reason: 'why' } });
   expect((await sweepOf({ settings: vary('N=1,2'), read })).exit.code).toBe(code);
+});
+
+test('a benchmark that is timed beside the reference gets the factor of its pairs', async () => {
+  const read = ({ variant }) => ({ sample: variant === 0 ? { value: 10, divisor: 10 } : { value: 60, divisor: 30 } });
+  const { table } = await playStory({ settings: vary('N=1,2'), read });
+  expect(table.rows[1]).toMatchObject({ factor: expect.closeTo(2), value: expect.closeTo(20) });
 });
 
 test('a setting that changes nothing is named, beside one that does', async () => {

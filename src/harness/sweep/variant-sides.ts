@@ -3,7 +3,7 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { cp, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, delimiter, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { copyFolder } from '../../runtime/copy-folder.ts';
 import { isWithin, realPath } from '../../runtime/real-path.ts';
@@ -17,18 +17,16 @@ import { predictGaps } from '../systems/sandbox/machine-support.ts';
 import { TREE_POLICY } from '../systems/sandbox/policy.ts';
 import { findTreeSandbox, TreeSandbox } from '../systems/sandbox/tree-sandbox.ts';
 import type { SweepOptions } from './sweep-options.ts';
-import { installPackages, installNode } from './install-versions.ts';
+import { type InstalledNode, installNode, installPackages } from './install-versions.ts';
 import type { SweepVariant } from './variants.ts';
 
-export interface VariantSide extends Pick<Tree, 'folder' | 'project'> {
+export interface VariantSide extends Pick<Tree, 'folder' | 'project'>, Partial<InstalledNode> {
   /** Index into the variants. */
   readonly variant: number;
   readonly name: string;
   /** Root of the user's checkout. Undefined if the variant runs in it. */
   readonly checkout: string | undefined;
   readonly variables: Readonly<Record<string, string>>;
-  /** The path of the Node that runs benchmarks. Default: our own. */
-  readonly node?: string | undefined;
 }
 
 export interface PreparedSides {
@@ -141,18 +139,18 @@ async function install(
   { name, packages, variables: given }: SweepVariant,
   place: Place,
   { folder, prepare, signal, onStep }: SideContext,
-): Promise<Pick<VariantSide, 'variables' | 'node'>> {
+): Promise<Pick<VariantSide, 'variables' | keyof InstalledNode>> {
   const { node: nodeVersion, ...libraries } = packages;
   const { project, checkout } = place;
   if (Object.keys(packages).length > 0) onStep(`installing ${name}`);
-  const node = nodeVersion === undefined ? undefined : await installNode(nodeVersion, { folder, project, signal });
+  const installed = nodeVersion === undefined ? undefined : await installNode(nodeVersion, { folder, project, signal });
   const environment = { ...environmentForTree(project, checkout), ...given };
-  const variables = { ...given, ...(node && { PATH: [resolve(node, '..'), environment['PATH']].join(delimiter) }) };
+  const variables = { ...given, ...(installed && { PATH: [dirname(installed.node), environment['PATH']].join(delimiter) }) };
   await installPackages(libraries, { project, signal });
   if (prepare !== undefined) {
     onStep(`${prepare}, for ${name}`);
     await runInSandbox('build', ['sh', '-c', prepare], { cwd: project, signal, environment: { ...environment, ...variables } });
     await known(findTreeSandbox(project), 'each place has a sandbox').endBuild();
   }
-  return { variables, node };
+  return { variables, ...installed };
 }

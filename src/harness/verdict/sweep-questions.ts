@@ -39,7 +39,10 @@ function askWhetherAnyWorked({ kind, name, rows }: SweepTable): Question {
   return { ...failed, exitCode: EXIT.error, reason: `no variant of ${name} could be measured` };
 }
 
-export function judgeSweep({ questions, status, variants }: Pick<Sweep, 'questions' | 'status' | 'variants'>): CommandVerdict {
+export function judgeSweep(sweep: Pick<Sweep, 'questions' | 'status' | 'variants' | 'tables'>): CommandVerdict {
+  const { questions, status, variants, tables } = sweep;
+  const measured = variants.filter((_, at) => tables.some(({ rows }) => rows[at]?.value !== undefined)).length;
+  const some = measured < variants.length ? `${measured} of ` : '';
   const interrupted = status === 'interrupted' ? 'a series' : undefined;
-  return judgeQuestions(questions, { passed: `compared ${plural(variants.length, 'variant')}`, interrupted });
+  return judgeQuestions(questions, { passed: `measured ${some}${plural(variants.length, 'variant')}`, interrupted });
 }

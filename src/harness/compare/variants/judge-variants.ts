@@ -52,12 +52,16 @@ export function judgeVariants({ figure, readings }: VariantSeries, design: Sweep
   const besideReference = summaries.map(({ variant }) =>
     reference === undefined || variant === reference ? undefined : compare(variant, reference, rankLevel),
   );
+  // A paired sample has the machine's speed of its own moment, so only the factor can relate it to the reference's figure.
+  const isPaired = readings.some(({ sample }) => sample?.divisor !== undefined);
+  const scale = isPaired && reference !== undefined ? summaries[reference]?.value : undefined;
   const rows = summaries.map((summary): SweepRow => {
     const difference = besideReference[summary.variant];
     return {
       ...summary,
       ...(summary.variant === reference && { factor: 1 }),
       ...(difference && toFactor(difference)),
+      ...(difference && scale !== undefined && { value: scale * Math.exp(difference.estimate) }),
       isRanked: ranked.includes(summary.variant),
     };
   });

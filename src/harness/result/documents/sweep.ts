@@ -51,7 +51,11 @@ export type VariantLimit = z.infer<typeof limit>;
 const row = z.strictObject({
   variant: variantIndex,
   samples: z.array(z.number().min(0)).describe('Each measurement, in the order in which they were taken'),
-  value: z.number().min(0).optional().describe('The median of the samples. Absent without any'),
+  value: z
+    .number()
+    .min(0)
+    .optional()
+    .describe("The median of the samples. For a microbenchmark, the reference's value times the factor"),
   factor: factor.optional().describe("The figure divided by the reference's, from the rounds that measured both"),
   interval: interval.optional().describe('95 % interval of the factor. For highest rates, the range that the tries leave open'),
   isRanked: z.boolean().describe('Whether it can be the best. False if it failed many requests, or was not measured soundly'),

@@ -19,11 +19,16 @@ const LOOKS = [5, 10, 20];
 /** Measured time of one paired round of a quick benchmark, on two cores. */
 const PAIR_MS = 900;
 
+/** The program that times a benchmark uses syntax that older versions lack. */
+const MIN_NODE = 24;
+
 interface Listing {
   readonly side: VariantSide;
   readonly found: readonly FoundBenchmark[];
   /** The errors of the files that could not be loaded. */
   readonly broken: ReadonlyMap<string, string>;
+  /** Why the variant can run no benchmark file at all. */
+  readonly obstacle?: string;
 }
 
 /** @throws BenchmarkProcessError if the sweep has nothing else, and no variant has a benchmark; the signal's reason */
@@ -34,6 +39,11 @@ export async function listBenchmarkSubjects(context: SubjectContext, surrounding
   const listings: Listing[] = [];
   const unselected = new Set<string>();
   for (const side of sides) {
+    if (side.nodeVersion !== undefined && Number.parseInt(side.nodeVersion) < MIN_NODE) {
+      const obstacle = `benchmark files need Node ${MIN_NODE} or newer. On Node ${side.nodeVersion}, run your benchmarks with --command`;
+      listings.push({ side, found: [], broken: new Map(), obstacle });
+      continue;
+    }
     context.onStep(`listing the benchmarks of ${side.name}`);
     const { found, broken, skipped } = await listSide('head', pairSides(side, side), context, surroundings);
     for (const { file, reason } of skipped) notes.add(`${file} was not run: ${reason}`);
@@ -47,13 +57,15 @@ export async function listBenchmarkSubjects(context: SubjectContext, surrounding
   }
   const subjects = makeSubjects(listings, context);
   if (subjects.length + context.commands.length + context.scenarios.length > 0 || sides.length === 0) return subjects;
-  const text = await noBenchmarkText(context.checkout, [], context, [...unselected]);
+  const text =
+    listings.find(({ obstacle }) => obstacle)?.obstacle ??
+    (await noBenchmarkText(context.checkout, [], context, [...unselected]));
   throw new BenchmarkProcessError([text, ...notes].join('\n'));
 }
 
 function makeSubjects(listings: readonly Listing[], { variants }: SubjectContext): SweepSubject[] {
   const isEverywhere = (id: string): boolean =>
-    listings.every(({ found, broken }) => broken.size > 0 || found.some((each) => each.id === id));
+    listings.every(({ found, broken }) => found.length === 0 || broken.size > 0 || found.some((each) => each.id === id));
   const byName = new Map<string, Map<VariantSide, FoundBenchmark>>();
   for (const { side, found } of listings)
     for (const each of found) {
@@ -142,10 +154,10 @@ class BenchmarkSubject implements SweepSubject {
 
   #explainAbsence(side: VariantSide): string {
     const [elsewhere] = this.#found.values();
-    const { broken } = known(
+    const { broken, obstacle } = known(
       this.#listings.find((listing) => listing.side === side),
       'each side was listed',
     );
-    return broken.get(elsewhere?.file ?? this.figure.name) ?? 'it has no benchmark of this name';
+    return obstacle ?? broken.get(elsewhere?.file ?? this.figure.name) ?? 'it has no benchmark of this name';
   }
 }
