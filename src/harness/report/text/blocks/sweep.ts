@@ -39,7 +39,7 @@ export function sweepRemarks({ settings, notes, exit }: Sweep): Block[] {
   return [
     { kind: 'list', marker: '!', tone: 'doubtful', items: idle.map((text) => ({ text })) },
     sentenceList('-', notes),
-    sentenceList('✗', exit.reasons),
+    sentenceList('✗', exit.code === EXIT.interrupted ? [] : exit.reasons),
   ];
 }
 

@@ -27,7 +27,8 @@ function describeRanking({ ranking, rows, measure, rounds }: SweepTable, sweep: 
     }
     case 'tie': {
       const start = `No variant is certainly the best after ${plural(rounds, 'round')}.`;
-      if (ranking.variants.length === rows.length) return start;
+      const hasGap = rows.some(({ value, problem }) => value === undefined && problem?.kind !== 'error');
+      if (hasGap || ranking.variants.length === rows.length) return start;
       return phrase`${start} It is one of ${series(ranking.variants.map(name))}.`;
     }
   }
