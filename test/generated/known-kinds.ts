@@ -1,6 +1,5 @@
 // The kinds of mistake that the product still makes. Remove a kind with its repair, and never narrow the generator instead.
 
-import { looksRandom } from '../../src/runtime/random-text.ts';
 import { mayPrecedeSlugs } from '../../src/telemetry/path-values.ts';
 import { type Application, flattenSteps, resolveName, type Step, type Trial } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
@@ -40,12 +39,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       category === 'error' &&
       detail.includes('the healthy run showed no background write') &&
       application.routes.filter(({ job }) => job !== undefined).length > 1,
-  },
-  {
-    name: 'the name of a GraphQL operation is left out if it looks like a token',
-    seed: 2001259,
-    explains: ({ check, route = '' }, { application }) =>
-      check === 'no row names the route' && looksRandom(resolveName(application, route)),
   },
 ];
 

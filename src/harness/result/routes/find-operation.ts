@@ -4,6 +4,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { peek } from '../../../runtime/peek.ts';
 import { isPathValue } from '../../../telemetry/path-values.ts';
 import { looksRandom } from '../../../runtime/random-text.ts';
+import { isWord } from '../../../runtime/tokens.ts';
 
 /** A larger body is an upload, and parsing it would slow the generator down. */
 export const MAX_BODY_BYTES = 2 ** 18;
@@ -28,6 +29,9 @@ const OPERATION_PARAMETER = new RegExp(
 const SCRIPT_PATH = /^\/$|\.(?:php|cgi|pl|aspx?|ashx|jsp|do|cfm)$/i;
 /** MediaWiki has its own pages among the titles of articles. */
 const SPECIAL_PAGE = /^Special:[A-Za-z]+$/;
+const SEPARATOR = /[_.:/-]/;
+/** Matches camel case that begins with a word and goes on with words or abbreviations in capitals, as 'getPDFsByCVId' does. */
+const WITH_ABBREVIATIONS = /^[A-Za-z][a-z]{2,14}(?:[A-Z]{2,6}s?(?![a-z])|[A-Z][a-z]{2,14}|By|Id|In|Of|On|To){1,6}$/;
 const MAX_PAGE_WORDS = 3;
 const MAX_BATCH_NAMES = 4;
 
@@ -67,7 +71,8 @@ export function findOperationName(request: unknown): string | undefined {
 /** Whether the value of a field may become the name of a route. Such a value must not be remembered as a secret. */
 export function mayNameOperation(field: string, value: string): boolean {
   const decoded = attempt(() => decodeURIComponent(value)) ?? value;
-  return (field === 'operationName' || choosesPage(field, decoded, true)) && isName(decoded);
+  if (field === 'operationName') return isOperationName(decoded);
+  return choosesPage(field, decoded, true) && isPageName(decoded);
 }
 
 function choosesPage(parameter: string, value: string, isScript: boolean): boolean {
@@ -87,20 +92,39 @@ function nameCall(call: unknown): string | undefined {
   const query = peek(call, 'query');
   if (typeof query === 'string' && !GRAPHQL_SELECTION.test(query)) return undefined;
   const name = peek(call, 'jsonrpc') === undefined ? findOperationName(call) : peek(call, 'method');
-  return typeof name === 'string' && isName(name) ? name : undefined;
+  return typeof name === 'string' && isOperationName(name) ? name : undefined;
 }
 
 function findPage(path: string, parameters: Readonly<Record<string, string>>): string | undefined {
   const isScript = SCRIPT_PATH.test(path);
   const words = Object.entries(parameters)
-    .filter(([key, value]) => choosesPage(key, value, isScript) && isName(value))
+    .filter(([key, value]) => choosesPage(key, value, isScript) && isPageName(value))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, value]) => value);
   return words.slice(0, MAX_PAGE_WORDS).join(' ') || undefined;
 }
 
-/** Whether a programmer wrote this text, so that it holds no id or token. */
-function isName(text: string): boolean {
-  if (!/^[A-Za-z_/][\w.:/-]{0,99}$/.test(text) || looksRandom(text)) return false;
+/**
+ * Whether a programmer wrote the name of a GraphQL operation or of a JSON-RPC method. These fields are meant for names, so
+ * abbreviations such as 'jvm_gpgc_write' are accepted, although their letters look random. A token has a long part that is no word.
+ */
+function isOperationName(text: string): boolean {
+  if (!isFreeOfIds(text)) return false;
+  return !looksRandom(text) || text.split(SEPARATOR).every(isWordOrAbbreviation);
+}
+
+function isWordOrAbbreviation(part: string): boolean {
+  // 'sdkMgmtCfg' looks random only as a whole. A run of letters of one case that does so is more likely a token.
+  if (/^(?:[a-z]+|[A-Z]+)$/.test(part)) return !looksRandom(part);
+  return isWord(part) || WITH_ABBREVIATIONS.test(part);
+}
+
+/** Whether a programmer wrote the value of a parameter that may choose a page. Other applications send tokens there. */
+function isPageName(text: string): boolean {
+  return isFreeOfIds(text) && !looksRandom(text);
+}
+
+function isFreeOfIds(text: string): boolean {
+  if (!/^[A-Za-z_/][\w.:/-]{0,99}$/.test(text)) return false;
   return !text.split(/[_.:/-]|(?<=[a-z]{2})(?=[A-Z][a-z])/).some((word) => isPathValue(word, 'likely'));
 }

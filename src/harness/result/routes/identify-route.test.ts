@@ -1,4 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { looksRandom } from '../../../runtime/random-text.ts';
+import { Random } from '../../../runtime/random.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { rememberSecretsOf } from '../storage/secrets.ts';
 import { identifyRoute, listFixedRoutes } from './identify-route.ts';
@@ -38,6 +40,14 @@ test.each<[unknown, string | undefined]>([
   [{ query: 'query Cart($id: ID) { cart(id: $id) { id } }' }, 'Cart'],
   [{ operationName: 'ProductDetailsWithVariantsAndReviewsQuery', extensions: {} }, 'ProductDetailsWithVariantsAndReviewsQuery'],
   [{ query: 'query Cart81723 { id }' }, undefined],
+  [{ operationName: 'jvm_gpgc_write', query: 'query jvm_gpgc_write { id }' }, 'jvm_gpgc_write'],
+  [{ operationName: 'GET_JWKS_CFG', extensions: {} }, 'GET_JWKS_CFG'],
+  [{ query: 'query getPDFsByCVId { id }' }, 'getPDFsByCVId'],
+  [{ query: '{ sdkMgmtCfg { id } }' }, 'sdkMgmtCfg'],
+  [rpc('jvm.gpgc.write'), 'jvm.gpgc.write'],
+  [{ query: 'query kXqPzRwvNbTj { id }' }, undefined],
+  [{ operationName: 'sk_live_kxqpzrwvnbtj', extensions: {} }, undefined],
+  [rpc('ghp_kXqPzRwvNbTjHsLmYcDfG'), undefined],
   [{ query: 'mutation testing' }, undefined],
   [{ query: { match: {} } }, undefined],
   [{ method: 'card' }, undefined],
@@ -48,6 +58,21 @@ test.each<[unknown, string | undefined]>([
 ])('the body %j has the operation %s, as a value, as text and as bytes', (json, operation) => {
   for (const body of [json, JSON.stringify(json), Buffer.from(JSON.stringify(json))])
     expect(identify('POST', '/api', body).operation).toBe(operation);
+});
+
+test('the rule for abbreviations lets no random token pass as the name of an operation', () => {
+  const random = new Random(1);
+  const letters = [...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_'];
+  const tokens = Array.from({ length: 2_000 }, () => Array.from({ length: 24 }, () => random.pick(letters)).join(''));
+  const named = tokens.filter((operationName) => identify('POST', '/api', { operationName, extensions: {} }).operation);
+  expect(named.filter(looksRandom)).toEqual([]);
+});
+
+test('an abbreviated operation in a URL keeps its name, and a token there stays a secret', () => {
+  const loads = toLoads(...['jvm_gpgc_write', 'kXqPzRwvNbTj'].map((name) => `/graphql?operationName=${name}&extensions=1`));
+  rememberSecretsOf({ loads });
+  expect(listFixedRoutes(loads).map(({ operation }) => operation)).toEqual(['jvm_gpgc_write', undefined]);
+  expect(hideSecrets('jvm_gpgc_write kXqPzRwvNbTj')).toBe('jvm_gpgc_write ***');
 });
 
 test('a fixed URL has the name that a flow would give it', () => {
