@@ -173,3 +173,22 @@ test.for([
       .map(({ fault }) => `${fault.kind} ${fault.between[1]}`);
   expect(faults.map(blockedAt)).toEqual([[], [], ...blocked.map((each) => [each])]);
 });
+
+test.for([
+  { error: 'cut-off', tookMs: 3_000, outcome: 'untested', weaknesses: [] },
+  { error: 'cut-off', tookMs: 10_000, outcome: 'weak', weaknesses: ['no-recovery'] },
+  { error: 'HTTP_503', tookMs: 3_000, outcome: 'weak', weaknesses: ['no-recovery'] },
+])('steps of a slow flow begin after the load, and end with $error after $tookMs ms: $outcome', async (step) => {
+  const request = (startMs: number, tookMs: number, error?: string) =>
+    ({ load: 'orders', operation: 'GET', kind: 'request', startMs, endMs: startMs + tookMs, tookMs, error }) as const;
+  const { rows } = await testModel(['worker-stop'], {
+    ...withLedger(createLedger({})),
+    calls: ({ totalDurationMs, faults }) => [
+      ...Array.from({ length: totalDurationMs / 100 }, (_, at) => request(100 * at, 5)),
+      ...Array.from({ length: faults.length === 0 ? 0 : 100 }, (_, at) =>
+        request(totalDurationMs + 1 + at, step.tookMs, step.error),
+      ),
+    ],
+  });
+  expect(rows).toMatchObject([{ outcome: step.outcome, weaknesses: step.weaknesses.map((kind) => ({ kind })) }]);
+});

@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { perSecond } from '../../load/statistics/rates.ts';
 import { growsThroughout } from '../../observe/ledger/job-waits.ts';
 import { describeUnproven } from '../../result/evidence.ts';
@@ -93,6 +94,13 @@ function whyOverloaded(evidence: RowEvidence): string | undefined {
 function describeRate({ calls }: Operation, { warmupMs, fault }: RowEvidence): string {
   const sent = within(calls, [warmupMs, fault.startMs]).length;
   return `about ${plural(Math.max(1, Math.round(perSecond(sent, fault.startMs - warmupMs))), 'request')} a second`;
+}
+
+/** Returns why a run whose flows did not finish shows no recovery, or undefined. A load that is too high has the same effect. */
+export function whyUnfinished({ operations }: RowEvidence): string | undefined {
+  const count = sum(operations, ({ cutShort }) => cutShort);
+  if (count === 0) return undefined;
+  return `the system had not caught up with the load when the run ended, which cut off ${plural(count, 'request')}: lower --rate to see whether the failure is the cause`;
 }
 
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */

@@ -1,5 +1,7 @@
 // Divides the calls of a row's run into those before, during and after the failure. Detectors read the result.
 
+import type { Call } from '../../result/documents/details.ts';
+import { CUT_OFF } from '../../result/parts/subjects.ts';
 import type { FaultWindow, MemberFailure } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { judgeCallerExit } from './caller-exits.ts';
@@ -54,8 +56,14 @@ export function gatherEvidence(
   knowledge.addExits(exits.filter(({ atMs }) => atMs < firstFaultMs));
   // Several rows may judge the same run.
   const isNew = knowledge.addRun(details);
+  const loadEndMs = Math.min(plan.durationMs, ...result.loads.map(({ endMs = Infinity }) => endMs));
+  // A slow flow still begins requests when the load is over. The end of the run cuts them off before their time is up, however
+  // well the service works, so they are no failures.
+  const isCutShort = ({ startMs, tookMs, error }: Call): boolean =>
+    error === CUT_OFF && startMs > loadEndMs && tookMs < timeoutMs;
   const observe = (operation: Operation): ObservedOperation => {
-    const { name, calls } = operation;
+    const { name } = operation;
+    const calls = operation.calls.filter((call) => !isCutShort(call));
     const before = calls.filter(({ startMs, endMs }) => startMs >= warmupMs && endMs < firstFaultMs);
     const during = calls.filter(({ startMs, endMs }) => endMs >= fault.startMs && startMs < fault.endMs);
     // The second failure may be the cause if a request fails that was still waiting in a queue.
@@ -70,6 +78,8 @@ export function gatherEvidence(
     if (unused !== undefined) knowledge.addUnused(name, row, unused);
     return {
       ...operation,
+      calls,
+      cutShort: operation.calls.length - calls.length,
       before,
       during,
       after,
@@ -82,7 +92,6 @@ export function gatherEvidence(
   };
   const isDone = (member: string): boolean =>
     knowledge.isJob(member) && exits.findLast((exit) => exit.member === member)?.code === 0;
-  const loadEndMs = Math.min(plan.durationMs, ...result.loads.map(({ endMs = Infinity }) => endMs));
   const { failureMs, stopped } = plan;
   const run = { row, result, members, fault, stopped, exits, recoveryMs, mayRecoverLater: plan.allowedRecoveryMs > recoveryMs };
   const counts = (casualty: MemberFailure): boolean =>

@@ -7,7 +7,7 @@ import { blamesSystem } from '../../verdict/blame.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Detection, LongerRun, Scope, Suspicion, WeaknessDetector } from './detector.ts';
 import { WEAKNESS_DETECTORS } from './detectors/registry.ts';
-import { machineState, whyIncomplete, whyInvalid, whyNoWitness, whyTooShort } from './doubts.ts';
+import { machineState, whyIncomplete, whyInvalid, whyNoWitness, whyTooShort, whyUnfinished } from './doubts.ts';
 import type { RowEvidence } from './evidence.ts';
 
 export interface Detected extends Detection {
@@ -88,7 +88,7 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
     (excused.has('too-short') ? undefined : whyTooShort(evidence)) ??
     (certain.length > 0 ? undefined : whyIncomplete(evidence)) ??
     doubt ??
-    (isClean ? whyNoWitness(evidence) : undefined);
+    (isClean ? (whyUnfinished(evidence) ?? whyNoWitness(evidence)) : undefined);
   return { evidence, detected, needs, problem };
 }
 

@@ -32,6 +32,8 @@ export interface ObservedOperation extends Operation {
   readonly after: readonly Call[];
   /** The calls of `after` that began when the time for recovery was over. */
   readonly late: readonly Call[];
+  /** The number of further calls that began after the load, and that the end of the run cut off before their timeout. */
+  readonly cutShort: number;
   /** Counts without faults, of all runs so far. */
   readonly calm: Tally;
   /** The observation that the operation does not use the dependency. Undefined if it does, or if that is not known. */
