@@ -5,14 +5,12 @@ import { sum } from '../../runtime/sum.ts';
 import { isOfSuite, type SentRequest } from '../observe/calls/call.ts';
 import { listOwnFunctions } from '../observe/profiles/own-functions.ts';
 import type { CpuSample } from '../observe/profiles/samples.ts';
-import type { RouteComputing } from '../result/parts/survey.ts';
+import { MAX_ROUTE_FUNCTIONS, MIN_ROUTE_FUNCTION_SHARE, type RouteComputing } from '../result/parts/survey.ts';
 
 /** With less time than this in all requests together, there are too few samples to name a function. */
 const MIN_SAMPLED_MS = 20;
 /** If the route causes less than this share of a service's CPU time, the samples may be those of background work. */
 const MIN_OWN_SHARE = 0.7;
-const MIN_SHOWN_SHARE = 0.05;
-const MAX_FUNCTIONS = 3;
 
 /** Returns the services that have a CPU time or a profile. */
 export function listMeasured(requests: readonly SentRequest[]): string[] {
@@ -63,7 +61,9 @@ export function summariseComputing(requests: readonly SentRequest[], service: st
       service,
       cpuMs: quantileOf(times, 0.5),
       minCpuMs: quantileOf(times, 0),
-      ...(isProfiled && { functions: functions.filter(({ share }) => share >= MIN_SHOWN_SHARE).slice(0, MAX_FUNCTIONS) }),
+      ...(isProfiled && {
+        functions: functions.filter(({ share }) => share >= MIN_ROUTE_FUNCTION_SHARE).slice(0, MAX_ROUTE_FUNCTIONS),
+      }),
     },
   ];
 }

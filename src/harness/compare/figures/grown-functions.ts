@@ -10,11 +10,14 @@ export interface FunctionTime {
 }
 
 export interface FunctionGain<Entry> {
-  /** The function's first entry in HEAD. */
+  /** The entry of HEAD that has gained the time. */
   readonly entry: Entry;
   readonly base: number;
   readonly head: number;
 }
+
+/** The profile of a load is noisy, so a function must grow by this factor, and by this share of the profile's time. */
+export const MIN_PROFILE_GAIN = { factor: 1.5, share: 0.1 } as const;
 
 /** Returns the functions that have grown by both the factor and the time, the largest gain first. */
 export function findGrownFunctions<Entry extends FunctionTime>(
@@ -23,9 +26,23 @@ export function findGrownFunctions<Entry extends FunctionTime>(
   min: { readonly factor: number; readonly time: number },
 ): FunctionGain<Entry>[] {
   const inBase = Map.groupBy(before, ({ key }) => key);
-  const timeOf = (entries: readonly FunctionTime[] = []): number => sum(entries, ({ time }) => time);
-  return [...Map.groupBy(after, ({ key }) => key)]
-    .map(([key, own]) => ({ entry: own[0] as Entry, base: timeOf(inBase.get(key)), head: timeOf(own) }))
-    .filter(({ base, head }) => head >= Math.max(min.factor * base, base + min.time))
-    .sort((a, b) => b.head - b.base - (a.head - a.base));
+  const gains: FunctionGain<Entry>[] = [];
+  for (const [key, own] of Map.groupBy(after, (each) => each.key)) {
+    const former = inBase.get(key) ?? [];
+    const base = sum(former, ({ time }) => time);
+    const head = sum(own, ({ time }) => time);
+    if (head >= Math.max(min.factor * base, base + min.time))
+      gains.push({ entry: findGainer(former, own, head - base), base, head });
+  }
+  return gains.sort((a, b) => b.head - b.base - (a.head - a.base));
+}
+
+/**
+ * The anonymous functions of a file share a key, and the hottest need not be the one that grew. If BASE has 30 ms and HEAD has 30
+ * and 25, the second is new. So this returns the entry whose time, less the gain, is closest to 0 or to a time of BASE.
+ */
+function findGainer<Entry extends FunctionTime>(before: readonly FunctionTime[], after: readonly Entry[], gain: number): Entry {
+  const formerTimes = [0, ...before.map(({ time }) => time)];
+  const mismatch = ({ time }: Entry): number => Math.min(...formerTimes.map((former) => Math.abs(time - gain - former)));
+  return after.reduce((best, each) => (mismatch(each) < mismatch(best) ? each : best));
 }

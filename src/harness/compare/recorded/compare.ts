@@ -37,6 +37,7 @@ import {
   countsMissing,
   mayBeNeighbours,
 } from './microbenchmarks.ts';
+import { compareProfiles } from './profiles.ts';
 import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
 import { compareSurveys } from './survey-figures.ts';
@@ -151,9 +152,11 @@ function compareFigures(
     const ratio = machineRatio(one.run, other.run);
     const machine: MachineSpeed | undefined = ratio === undefined ? undefined : { ratio, by: 'yardstick' };
     const clearly = chooseFactor(one.run, other.run);
+    const aligned = [alignRoutes(one, other), alignRoutes(other, one)] as const;
     return {
       ...compareScenario(one, other, machine, clearly),
-      survey: compareSurveys(alignRoutes(one, other), alignRoutes(other, one), machine, clearly),
+      survey: compareSurveys(...aligned, machine, clearly),
+      profiles: compareProfiles(...aligned, clearly),
     };
   });
   const counts = micro.both.flatMap(([one, other]) => [
@@ -168,6 +171,7 @@ function compareFigures(
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
   const cluster = scenarios.both.flatMap(([one, other]) => compareClusterFigures(one, other));
   const survey = compared.flatMap((each) => each.survey);
+  const profiles = compared.flatMap((each) => each.profiles);
   const newFindings = alike.flatMap(newFindingsOf);
   return {
     ofRequests: compared.flatMap(({ questions }) => questions),
@@ -179,6 +183,7 @@ function compareFigures(
     ...(cluster.length > 0 && { cluster }),
     ...(uncounted.length > 0 && { uncounted }),
     ...(growth.length > 0 && { growth }),
+    ...(profiles.length > 0 && { profiles }),
     ...(moreFailures.length > 0 && { moreFailures }),
     ...(newFindings.length > 0 && { newFindings }),
     counts,

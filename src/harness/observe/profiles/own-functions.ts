@@ -24,7 +24,8 @@ const ENTRY_POINT = /^(<module>|(.+\.)?main)$/;
 
 /** A package says more than the part of the runtime that it calls. */
 const RUNTIME = /^(node(:|$)|python$|(java|jdk|sun)\.)/;
-const MAX_LISTED = 10;
+/** A result lists this many functions of a profile. */
+export const MAX_LISTED = 10;
 
 /** Lists the hottest functions for a result. @param cpuMs the time that shares are of, if that is more than the samples have */
 export function listOwnFunctions(samples: readonly WeightedStack[], cpuMs = 0): OwnFunction[] {

@@ -19,8 +19,9 @@ import { ChartPlaces } from './charts/chart-places.ts';
 import { overlays, type Side } from './charts/comparison-charts.ts';
 import { renderDocument } from './html/document.ts';
 import { KEY_FIGURES, leadingFigures } from './parts/key-figures.ts';
-import { type Markup, markup } from './html/markup.ts';
+import { type Markup, markup, type Part } from './html/markup.ts';
 import { changeSummary } from './parts/change-parts.ts';
+import { profileDifferencePart } from './parts/profile-difference-part.ts';
 import { blockTable } from './html/page-renderer.ts';
 import { phraseMarkup } from './html/phrase-markup.ts';
 import { outcomeBlock } from '../text/comparison/answers.ts';
@@ -41,7 +42,7 @@ export function renderComparisonPage(originals: readonly Comparison[], runs: rea
     const isIncomparable = comparisons.some(({ measurements }) =>
       measurements.some((each) => each.experiment === name && each.isIncomparable === true),
     );
-    return sides.length > 1 && scenarioSection(sides, charts, isIncomparable);
+    return sides.length > 1 && scenarioSection(sides, comparisons, charts, isIncomparable);
   });
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Comparison</h1></header>
 <main id="comparison">${board(comparisons, labels)}${comparisons.length > 1 && tableSection(comparisons)}
@@ -78,14 +79,28 @@ ${blockTable('Changes', { ...table, rows: shown })}
 ${shown.length > 0 && folded.length > 0 ? markup`<details><summary>${plural(folded.length, 'other figure')}</summary>${rest}</details>` : rest}</section>`;
 }
 
-function scenarioSection(sides: readonly Side[], charts: ChartPlaces, isIncomparable: boolean): Markup {
+function scenarioSection(
+  sides: readonly Side[],
+  comparisons: readonly Comparison[],
+  charts: ChartPlaces,
+  isIncomparable: boolean,
+): Markup {
   const [base, head] = sides as [Side, Side, ...Side[]];
   const { name, description } = base.scenario;
   const haveTimelines = sides.every(({ scenario }) => scenario.requestTimeline !== undefined);
   const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
 ${sides.length === 2 && tiles(base, head, isIncomparable)}
-${overlays(drawn, charts)}</section>`;
+${overlays(drawn, charts)}
+${profileDifferences(sides, comparisons)}</section>`;
+}
+
+function profileDifferences(sides: readonly Side[], comparisons: readonly Comparison[]): Part {
+  const [base, ...heads] = sides as [Side, ...Side[]];
+  return heads.map((head) => {
+    const profiles = comparisons[head.number - 1]?.profiles?.filter(({ scenario }) => scenario === head.scenario.name);
+    return profileDifferencePart(base, head, profiles ?? []);
+  });
 }
 
 function tiles(base: Side, head: Side, isIncomparable: boolean): Markup {

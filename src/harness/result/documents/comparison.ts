@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { questions } from '../parts/questions.ts';
 import { cause } from './causes.ts';
 import { growth } from './growth.ts';
+import { profileComparison } from './profile-comparison.ts';
 import { COST_UNITS } from '../parts/costs.ts';
 import { nodeFigure } from '../parts/node-figures.ts';
 import {
@@ -167,6 +168,10 @@ export const comparisonSchema = z.strictObject({
   cluster: z.array(clusterComparison).optional().describe("The nodes' own figures, and the times of elections. Not gated"),
   uncounted: z.array(z.string()).optional().describe('Scenarios whose calls changed, but were not counted for every request'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),
+  profiles: z
+    .array(profileComparison)
+    .optional()
+    .describe('The functions that have grown in the CPU profiles of each service. Not gated. Absent without profiles'),
   moreFailures: z
     .array(z.strictObject({ scenario: z.string(), base: z.number().min(0).max(1), head: z.number().min(0).max(1) }))
     .optional()

@@ -15,6 +15,10 @@ const routeLink = z.strictObject({
   unread: z.literal(true).optional().describe('Present if the link could not be read, as behind TLS'),
 });
 
+/** A route lists at most this many functions of a service, and none with a smaller share. */
+export const MAX_ROUTE_FUNCTIONS = 3;
+export const MIN_ROUTE_FUNCTION_SHARE = 0.05;
+
 const routeComputing = z.strictObject({
   service: z.string(),
   cpuMs: ms.describe('Median CPU time for a request, without what the service also uses between requests'),

@@ -3,13 +3,13 @@
 import { quantileOf } from '../../../../runtime/intervals.ts';
 import { findGrownFunctions } from '../../../compare/figures/grown-functions.ts';
 import { MIN_SHARE_OF_GAIN, selectLargest } from '../../../compare/figures/count-rule.ts';
+import { compareTrees } from '../../../compare/figures/profile-difference.ts';
 import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
-import { CallTree } from '../../../observe/profiles/call-tree.ts';
 import { chargeFunctions } from '../../../observe/profiles/own-functions.ts';
 import type { WeightedStack } from '../../../observe/profiles/samples.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import type { ProfileDifference, RouteCpu } from '../../../result/documents/route-cpu.ts';
-import type { MemberProfile, ProfiledFunction } from '../../../result/parts/members.ts';
+import type { RouteCpu } from '../../../result/documents/route-cpu.ts';
+import type { ProfiledFunction } from '../../../result/parts/members.ts';
 import { listMeasured, listOwnCpuMs, listSamples } from '../../../survey/route-code.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import { type ChangeTest, cutAtChangedCode } from './changed-code.ts';
@@ -108,21 +108,4 @@ function compareFunctions(
     ...times,
     code: entry.place,
   }));
-}
-
-function compareTrees(base: readonly WeightedStack[], head: readonly WeightedStack[]): ProfileDifference {
-  const [before, { functions, stacks, paths }] = [buildTree(base), buildTree(head)];
-  const baseMs = new Map(before.stacks.map(([, , ms], at) => [before.paths[at], ms]));
-  return { functions, stacks: stacks.map((call, at) => [...call, baseMs.get(paths[at]) ?? 0]) };
-}
-
-/** `paths` identifies each call by all its callers. */
-function buildTree(
-  samples: readonly WeightedStack[],
-): Pick<MemberProfile, 'functions' | 'stacks'> & { readonly paths: string[] } {
-  const withoutLines = samples.map(({ stack, ms }) => ({ ms, stack: stack.map(({ name, file }) => ({ name, file })) }));
-  const { functions, stacks } = CallTree.of(withoutLines).summary();
-  const [names, paths] = [functions.map(nameFunction), [] as string[]];
-  for (const [caller, called] of stacks) paths.push(`${paths[caller] ?? ''}\n${names[called]}`);
-  return { functions, stacks, paths };
 }

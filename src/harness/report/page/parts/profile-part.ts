@@ -3,6 +3,8 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { placeOf } from '../../../result/code-places.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { ProfileDifference } from '../../../result/documents/route-cpu.ts';
 import type { MemberProfile, OwnFunction } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
@@ -59,6 +61,13 @@ export function ownFunctionTable(service: string, functions: readonly OwnFunctio
     ],
   }));
   return rows.length > 0 && dataTable(`The code of ${service} with the most CPU time`, columns, rows);
+}
+
+/** Draws HEAD's calls, coloured by their change. */
+export function differenceFigure(title: string, service: string, profile: ProfileDifference): Markup {
+  const busyMs = sum(profile.stacks, ([caller, , ms]) => (caller === -1 ? ms : 0));
+  const legend = 'callers are on top, and wider bars took more time in HEAD; red got slower, and blue got faster; click to zoom';
+  return flameFigure(title, legend, { ...profile, name: service, busyMs });
 }
 
 export function flameFigure(

@@ -1,15 +1,12 @@
 // Shows the CPU time of each route in both commits of a gate, and a differential flame graph where it has grown.
 
 import { formatLatency } from '../../../../runtime/numbers.ts';
-import { sum } from '../../../../runtime/sum.ts';
 import type { GatedScenario } from '../../../result/documents/gate.ts';
-import type { RouteCpu } from '../../../result/documents/route-cpu.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
-import { flameFigure } from './profile-part.ts';
+import { differenceFigure } from './profile-part.ts';
 
 const MAX_ROWS = 30;
-const LEGEND = 'callers are on top, and wider bars took more time in HEAD; red got slower, and blue got faster; click to zoom';
 
 export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
   if (routeCpu.length === 0) return undefined;
@@ -23,13 +20,10 @@ export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
       grew ? `+${formatLatency(head - base)}` : 'no clear gain',
     ],
   }));
+  const figures = routeCpu.map(
+    ({ route, service, profile }) => profile && differenceFigure(`${route} in ${service}`, service, profile),
+  );
   return markup`<section class="card changes"><h2>CPU time of ${name} <span class="note">for one request without other load</span></h2>
 ${dataTable(`CPU time of the routes of ${name}`, columns, rows)}
-${routeCpu.length > MAX_ROWS && markup`<p class="note">gate.json has ${routeCpu.length - MAX_ROWS} more, with smaller gains.</p>`}${routeCpu.map(differenceFigure)}</section>`;
-}
-
-function differenceFigure({ route, service, profile }: RouteCpu): Part {
-  if (profile === undefined) return undefined;
-  const busyMs = sum(profile.stacks, ([caller, , ms]) => (caller === -1 ? ms : 0));
-  return flameFigure(`${route} in ${service}`, LEGEND, { ...profile, name: service, busyMs });
+${routeCpu.length > MAX_ROWS && markup`<p class="note">gate.json has ${routeCpu.length - MAX_ROWS} more, with smaller gains.</p>`}${figures}</section>`;
 }

@@ -27,6 +27,7 @@ import {
 } from '../comparison/comparison-format.ts';
 import { type Change, changeSentence, changesTable } from '../comparison/change.ts';
 import { comparisonChanges, describeCount, findLeadingChange } from '../comparison/comparison-changes.ts';
+import { profilePhrases } from '../comparison/profile-format.ts';
 import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from '../layout/block.ts';
 import { countsTable } from './counts.ts';
@@ -110,7 +111,7 @@ function summary(comparison: Comparison, largest: Change | undefined, ofRequests
       only: 'terminal',
       items: toItems([...ofCounts.map(({ reason }) => reason), ...explained.map(changeSentence)]),
     },
-    { kind: 'list', marker: '-', items: toItems([...reasons, ...causePhrases(comparison)]) },
+    { kind: 'list', marker: '-', items: toItems([...reasons, ...causePhrases(comparison), ...profilePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
     paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { only: 'terminal' }),
     paragraph(survey.length === 0 ? '' : `times of single requests in the survey: ${verdictCounts(survey).join(', ')}`, {

@@ -151,7 +151,9 @@ export function causePhrase(cause: GateCause): Phrase {
 
 const MAX_CAUSE_LENGTH = 160;
 
-export function nameCause(cause: GateCause): Phrase {
+type NamedCause = Pick<GateCause, 'kind' | 'name' | 'service' | 'code' | 'issuedAt'>;
+
+export function nameCause(cause: NamedCause): Phrase {
   if (cause.issuedAt === undefined) return nameWithoutLine(cause);
   const { file, line, foundBy, caller } = cause.issuedAt;
   const from =
@@ -159,7 +161,7 @@ export function nameCause(cause: GateCause): Phrase {
   return phrase`${nameWithoutLine(cause)} (${foundBy === 'diff' ? 'probably ' : ''}${quoteName(`${file}:${line}`)}${from})`;
 }
 
-function nameWithoutLine({ kind, name, service, code }: GateCause): Phrase {
+function nameWithoutLine({ kind, name, service, code }: NamedCause): Phrase {
   if (code?.file !== undefined) {
     const library = code.library === undefined ? '' : phrase`, with ${quoteName(code.library)}`;
     return phrase`${quoteName(code.name)} (${quoteName(placeOf(code))}${library}) in ${quoteName(service)}`;

@@ -21,6 +21,7 @@ import {
   sideText,
   speedText,
 } from './comparison-format.ts';
+import { profilePhrases } from './profile-format.ts';
 
 interface ColumnChange extends Change {
   /** The index of its comparison. */
@@ -128,6 +129,7 @@ export function listReasons(comparisons: readonly Comparison[]): Phrase[] {
       ...explained.filter(({ column }) => column === at).map(changeSentence),
       ...correctnessTexts(each).map(quote),
       ...causePhrases(each),
+      ...profilePhrases(each),
     ]),
   ];
 }
