@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { formatLatency } from '../../../../runtime/numbers.ts';
 import { describeCode } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import { type GateRow, findRatio, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
+import { type GateRow, type Measure, type MeasuredRow } from '../../../result/documents/rows.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
@@ -15,7 +15,7 @@ import { findSlowerCalls } from './counts/slower-calls.ts';
 import { createChangeTest } from './changed-code.ts';
 import { type ComparedCpu, compareRouteCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
-import { findSlowerFunctions } from './slower-functions.ts';
+import { findCallingRoutes, findSlowerFunctions } from './slower-functions.ts';
 import { makeId, askRoute } from '../../lists/listed-ids.ts';
 import { isSameRoute } from '../../../result/routes/gate-names.ts';
 
@@ -87,14 +87,39 @@ export async function explainSlower(
   }
   if (context.profile) {
     const functions = await search(`profiling ${scenario.id}`, () => compareProfiles(scenario, context));
-    const [worst = slower[0]] = unexplained.toSorted((a, b) => (findRatio(b) ?? 0) - (findRatio(a) ?? 0));
-    if (functions.length > 0 && (unexplained.length > 0 || compared.every(({ causes }) => causes.length === 0)))
-      found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
+    const isNeeded = unexplained.length > 0 || compared.every(({ causes }) => causes.length === 0);
+    for (const cause of isNeeded ? functions : []) {
+      // The slowest route may only wait behind the one that calls the function.
+      const callers = findCallingRoutes(cause, profiled.length > 0 ? profiled : routes);
+      const rows = chooseRows(slower, (row) => callers.some((route) => isAbout(row, route)));
+      if (rows.length === 0) scenario.notes.add(describeLoadGain(cause, callers));
+      for (const row of rows) found.set(row, { ...found.get(row), causes: addCause(found.get(row)?.causes ?? [], cause) });
+    }
   } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)
     scenario.notes.add(
       'No query, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
     );
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
+}
+
+/** Returns the rows of a function's callers, or else one figure of the whole load. */
+function chooseRows(slower: readonly MeasuredRow[], isOfCaller: (row: MeasuredRow) => boolean): MeasuredRow[] {
+  const ofCallers = slower.filter(isOfCaller);
+  if (ofCallers.length > 0) return ofCallers;
+  const ofWhole = slower.filter(({ question }) => question?.route === undefined);
+  const chosen = ofWhole.find(({ measure }) => measure === 'cpu') ?? ofWhole[0];
+  return chosen === undefined ? [] : [chosen];
+}
+
+/** A route's single requests give a function's time more exactly than the whole load does, so their cause stays. */
+function addCause(causes: readonly GateCause[], added: GateCause): GateCause[] {
+  const isNamed = causes.some(({ name, service }) => name === added.name && service === added.service);
+  return isNamed ? [...causes] : [...causes, added];
+}
+
+function describeLoadGain({ name, code = { name }, service, base, head }: GateCause, callers: readonly CountedRoute[]): string {
+  const calledBy = callers.length === 0 ? '' : ` It is called by ${callers.map((route) => route.name).join(', ')}.`;
+  return `Under load, the CPU time of ${service} in ${describeCode(code)} grew from ${formatLatency(base)} to ${formatLatency(head)} for each request.${calledBy}`;
 }
 
 function describeGain({ record: { route, service, base, head }, causes: [cause] }: ComparedCpu): string {

@@ -12,7 +12,11 @@ const profile = (service, folder, shares) => ({
 });
 
 test('a function is slower if its time for each request grew by half, and by a tenth of all', () => {
-  const base = { requests: [], profiles: [profile('api', 'base', { merge: 0.1, render: 0.3 })] };
+  const base = {
+    requests: [],
+    totals: { ok: 1, fail: 0, info: 0 },
+    profiles: [profile('api', 'base', { merge: 0.1, render: 0.3 })],
+  };
   const head = {
     requests: [{ count: 2 }],
     profiles: [

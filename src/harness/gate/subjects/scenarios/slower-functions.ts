@@ -1,44 +1,44 @@
-// Compares the CPU profiles of a scenario's services.
+// Compares the CPU profiles of a scenario's whole load, and finds the routes that call a function which grew there.
 
-import { basename } from 'node:path';
 import { sum } from '../../../../runtime/sum.ts';
 import { selectLargest } from '../../../compare/figures/count-rule.ts';
-import { findGrownFunctions, type FunctionTime } from '../../../compare/figures/grown-functions.ts';
-import { listHottest } from '../../../result/code-places.ts';
+import { findGrownFunctions, MIN_PROFILE_GAIN } from '../../../compare/figures/grown-functions.ts';
+import { listFunctionTimes, type ProfiledResult, withFunctionKeys } from '../../../compare/figures/load-profile.ts';
+import { chargeFunctions } from '../../../observe/profiles/own-functions.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
+import { listSamples } from '../../../survey/route-code.ts';
+import type { CountedRoute } from './counts/counted-routes.ts';
 
-/** A short profile is noisy, so a function must grow by this factor, and by this share of the time of the hottest ones. */
-const MIN_FACTOR = 1.5;
-const MIN_SHARE = 0.1;
+/** A function with a smaller share of a route's samples may be background work that ran beside its requests. */
+const MIN_ROUTE_SHARE = 0.1;
 
 /** Returns the functions whose own time grew. A profile knows no routes, so the times are divided by all requests. */
-export function findSlowerFunctions(baseRun: ScenarioResult, headRun: ScenarioResult): GateCause[] {
-  const profiled = new Set((baseRun.profiles ?? []).map(({ service }) => service));
-  const after = listSelfTimes(headRun);
-  const min = { factor: MIN_FACTOR, time: MIN_SHARE * sum(after, ({ time }) => time) };
-  const causes = findGrownFunctions(listSelfTimes(baseRun), after, min).map(
-    ({ entry: { name, service, code }, ...times }): GateCause => ({
-      kind: 'function',
-      name,
-      service,
-      unit: 'ms',
-      ...times,
-      code,
-    }),
+export function findSlowerFunctions(base: ProfiledResult, head: ProfiledResult): GateCause[] {
+  const services = [...new Set(head.profiles?.map(({ service }) => service))];
+  const allMs = sum(
+    services.flatMap((service) => listFunctionTimes(head, service)),
+    ({ time }) => time,
   );
-  return selectLargest(causes.filter(({ service }) => profiled.has(service)));
+  const min = { factor: MIN_PROFILE_GAIN.factor, time: MIN_PROFILE_GAIN.share * allMs };
+  const causes: GateCause[] = [];
+  for (const service of services) {
+    if (base.profiles?.some((each) => each.service === service) !== true) continue;
+    const [before, after] = withFunctionKeys(listFunctionTimes(base, service), listFunctionTimes(head, service));
+    for (const {
+      entry: { code },
+      ...times
+    } of findGrownFunctions(before, after, min))
+      causes.push({ kind: 'function', name: `${code.name} ${code.file ?? ''}`.trim(), service, unit: 'ms', ...times, code });
+  }
+  return selectLargest(causes);
 }
 
-/** Lines and folders differ between the sides, so a function is known by its name and that of its file. */
-function listSelfTimes({ requests, ...result }: ScenarioResult): (FunctionTime & Pick<GateCause, 'name' | 'service' | 'code'>)[] {
-  return (result.profiles ?? []).flatMap((profile) =>
-    listHottest(profile).map(({ share, ...code }) => ({
-      key: `${profile.service}\n${code.name}\n${basename(code.file ?? '')}`,
-      time: (share * profile.busyMs) / (requests[0]?.count || 1),
-      name: `${code.name} ${code.file ?? ''}`.trim(),
-      service: profile.service,
-      code,
-    })),
-  );
+/** Returns the routes whose single requests have spent time in the function. A scenario's only route needs no profile. */
+export function findCallingRoutes({ service, code }: GateCause, routes: readonly CountedRoute[]): CountedRoute[] {
+  return routes.filter(({ head }) => {
+    const functions = chargeFunctions(listSamples(head.requests, service));
+    if (functions.length === 0) return routes.length === 1;
+    const own = functions.filter(({ place }) => place.name === code?.name && place.file === code.file);
+    return sum(own, ({ ms }) => ms) >= MIN_ROUTE_SHARE * sum(functions, ({ ms }) => ms);
+  });
 }
