@@ -127,6 +127,7 @@ function grownFunctionsTable(subjects: readonly GateRow[]): Table {
   return {
     kind: 'table',
     title: 'functions that take more time, per operation',
+    keepsNames: true,
     columns: [textColumn(), numberColumn('BASE'), numberColumn('HEAD')],
     rows: rows.map((cells) => ({ cells, foldedUnder: 'Profiles of what got slower' })),
   };

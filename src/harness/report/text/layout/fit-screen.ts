@@ -65,8 +65,20 @@ function linesOf({ items, head = [], more }: ScreenPart, count: number): string[
   return count === 0 ? rest : [...head, ...items.slice(0, count).flat(), ...rest];
 }
 
-/** Keeps the first `maxLines` lines, and ends the last with '…' if lines were dropped. */
+/** Matches the end of a function's place, such as '(src/cart.js:41)'. */
+const CODE_PLACE = /\.[a-z]\w*:\d+`?\)/i;
+/** Limit for the further lines that a place may take. */
+const MAX_PLACE_LINES = 4;
+
+/**
+ * Keeps the first `maxLines` lines, and ends the last with '…' if lines were dropped. A reader needs the file and line of a
+ * function most, and they come late in a sentence. So the text goes on until the first such place is whole.
+ */
 export function clip(lines: readonly string[], maxLines: number, width: number): string[] {
   if (lines.length <= maxLines) return [...lines];
-  return lines.slice(0, maxLines).map((line, at) => (at < maxLines - 1 ? line : fitWidth(`${line}…`, width)));
+  const placeAt = lines.slice(0, maxLines + MAX_PLACE_LINES).findIndex((line) => CODE_PLACE.test(line));
+  // The '…' may replace the end of the last line, so that is not the line of the place.
+  const kept = placeAt < 0 ? maxLines : Math.max(maxLines, placeAt + 2);
+  if (lines.length <= kept) return [...lines];
+  return lines.slice(0, kept).map((line, at) => (at < kept - 1 ? line : fitWidth(`${line}…`, width)));
 }
