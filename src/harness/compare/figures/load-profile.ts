@@ -7,7 +7,7 @@ import type { CodePlace, MemberProfile, ProfiledFunction } from '../../result/pa
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { FunctionTime } from './grown-functions.ts';
 
-export type ProfiledResult = Pick<ScenarioResult, 'profiles' | 'requests' | 'totals'>;
+export type ProfiledResult = Pick<ScenarioResult, 'profiles' | 'requests' | 'statistics'>;
 
 export interface TimedCode {
   readonly code: CodePlace;
@@ -20,9 +20,14 @@ export function listProfiles({ profiles = [] }: ProfiledResult, service: string)
   return profiles.filter((profile) => profile.service === service);
 }
 
-/** Returns the requests during a profile, or the operations of a load without requests. At least 1. */
-export function countProfiled({ requests: [all], totals }: ProfiledResult): number {
-  return Math.max(1, all === undefined ? totals.ok + totals.fail + totals.info : all.count);
+/** Returns the requests after the warm-up, as a profile covers them, or the operations of a load without requests. At least 1. */
+export function countProfiled({ requests: [all], statistics }: ProfiledResult): number {
+  if (all !== undefined) return Math.max(1, all.count - all.inWarmUp);
+  const measured = statistics.filter(({ phase }) => phase !== 'warmup');
+  return Math.max(
+    1,
+    sum(measured, ({ count }) => count),
+  );
 }
 
 /** Lists the hottest functions of a service. A function that several members run has one entry. */

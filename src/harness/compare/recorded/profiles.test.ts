@@ -76,8 +76,8 @@ test('a function in another checkout is the same function, also in the flame gra
   ]);
 });
 
-test('replicas are added up, and times are for one request', () => {
-  const requests = [{ ...runOf(BASE).scenarios[0].requests[0], count: 2_000 }];
+test('replicas are added up, and times are for one request after the warm-up', () => {
+  const requests = [{ ...runOf(BASE).scenarios[0].requests[0], count: 2_500, inWarmUp: 500 }];
   const head = makeProfiledRun([makeProfile(HEAD, 'src', 'api-1'), makeProfile(HEAD, 'src', 'api-2')], { requests });
   expect(listGrown(runOf(BASE), head)).toMatchObject([{ head: { share: 0.43, ms: 4.3 } }]);
   expect(compareLoadTrees(runOf(BASE).scenarios[0], head.scenarios[0], 'api').stacks[0]).toEqual([-1, 0, 10, 5.7]);

@@ -14,11 +14,14 @@ const profile = (service, folder, shares) => ({
 test('a function is slower if its time for each request grew by half, and by a tenth of all', () => {
   const base = {
     requests: [],
-    totals: { ok: 1, fail: 0, info: 0 },
+    statistics: [
+      { phase: 'warmup', count: 9 },
+      { phase: 'baseline', count: 1 },
+    ],
     profiles: [profile('api', 'base', { merge: 0.1, render: 0.3 })],
   };
   const head = {
-    requests: [{ count: 2 }],
+    requests: [{ count: 7, inWarmUp: 5 }],
     profiles: [
       profile('api', 'head', { merge: 0.5, render: 0.88, small: 0.1, native: 0.25 }),
       profile('db', 'head', { scan: 0.5 }),
