@@ -91,8 +91,8 @@ function scenarioSection(
   const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
 ${sides.length === 2 && tiles(base, head, isIncomparable)}
-${overlays(drawn, charts)}
-${profileDifferences(sides, comparisons)}</section>`;
+${profileDifferences(sides, comparisons)}
+${overlays(drawn, charts)}</section>`;
 }
 
 function profileDifferences(sides: readonly Side[], comparisons: readonly Comparison[]): Part {

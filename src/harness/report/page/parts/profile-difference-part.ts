@@ -15,21 +15,20 @@ export function profileDifferencePart(base: Side, head: Side, profiles: readonly
   return [...Map.groupBy(compared, ({ service }) => service)].map(([service, own]) => {
     const title = `Profile of ${service}${head.label === 'head' ? '' : ` in ${head.label}`}`;
     const hasTrees = own.some(({ source }) => source === 'load');
-    return markup`<section class="part"><h3>${title} <span class="note">beside that of the base</span></h3>
+    return markup`<section class="card part"><h3>${title} <span class="note">beside that of the base</span></h3>
 ${grownTable(service, own)}
 ${hasTrees && differenceFigure('CPU time for one request', service, compareLoadTrees(base.scenario, head.scenario, service))}</section>`;
   });
 }
 
 function grownTable(service: string, profiles: readonly ProfileComparison[]): Markup {
-  const columns = [{ head: 'function that grew' }, ...numberColumns(['base', 'head']), { head: 'measured in' }];
+  const columns = [{ head: 'function that grew' }, ...numberColumns(['base', 'head'])];
   const rows = profiles.flatMap(({ route, grown }) =>
     grown.map(({ code, base, head }) => ({
       cells: [
-        markup`<code>${code.name}</code><br><span class="note">${placeOf(code)}</span>`,
+        markup`<code>${code.name}</code><br><span class="note">${placeOf(code)}${route !== undefined && ` in single requests of ${route}`}</span>`,
         describeCost(base),
         describeCost(head),
-        route === undefined ? 'the load' : markup`<code>${route}</code> alone`,
       ],
     })),
   );
