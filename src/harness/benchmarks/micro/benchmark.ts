@@ -23,7 +23,15 @@ interface Named {
   readonly count?: () => Counts | Promise<Counts>;
 }
 
-export interface OperationBenchmark extends Named {
+interface Grouped {
+  /**
+   * Benchmarks of a suite that do the same work in different ways share a group, such as 'parsers'. `micro` ranks them, the
+   * fastest first. Default: the benchmark is compared with no other.
+   */
+  readonly group?: string | undefined;
+}
+
+export interface OperationBenchmark extends Named, Grouped {
   /**
    * The work to measure, called many times in a row. An asynchronous operation is awaited before
    * the next begins. It must return a value that depends on the work, so that the compiler cannot
@@ -39,7 +47,7 @@ export interface OperationBenchmark extends Named {
 }
 
 /** Measures start-up time: a command from its start to its end, in the project's folder. */
-export interface ProcessBenchmark extends Named {
+export interface ProcessBenchmark extends Named, Grouped {
   readonly kind: 'process';
   /** Program and arguments, without a shell: ['node', 'cli.js', '--help']. Must exit with 0. */
   readonly command: readonly [string, ...string[]];

@@ -80,11 +80,11 @@ async function carryOut(job: FileJob): Promise<unknown> {
   if (job.do === 'measure-suite') return await tell({ is: 'measured-suite', results: await measureSuite(job, options) });
   return await runFile(job, async (key, offer) => {
     if (key !== job.benchmark.key) return;
-    const { name } = job.benchmark;
+    const { name, rankedIn } = job.benchmark;
     const id = `${job.suite}/${name}`;
     const prepare = async () => {
       const { benchmark, stop } = await offer.start();
-      return { benchmarks: [{ ...benchmark, name }], close: stop };
+      return { benchmarks: [{ ...benchmark, name, ...(rankedIn !== undefined && { group: rankedIn }) }], close: stop };
     };
     // Take the last result: a hook that fails before or after the benchmark adds a failed result.
     const result = (await runSuites([{ name: job.suite, prepare }], options)).at(-1);

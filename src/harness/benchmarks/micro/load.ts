@@ -7,6 +7,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { type FileKind, kindOf, listRelativeImports, NAMED_BENCHMARK } from './file-kind.ts';
 import { canContain } from './filter.ts';
+import { nameGroups } from './groups.ts';
 import { type ListedBenchmark, nameBenchmarks, suiteNameFor } from './names.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { hookModules } from './runners/module-hooks.ts';
@@ -150,7 +151,9 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
         'it exports no suite, and runs no benchmark of vitest, tinybench, mitata or Benchmark.js. Add a benchmark to the file, or rename the file if it is not meant to have one',
       ]
     : [...offers.notes];
-  return { ...empty, benchmarks: nameBenchmarks(found), notes, isReusable: false };
+  const groups = nameGroups(found.map(({ declaredIn }) => declaredIn));
+  const benchmarks = nameBenchmarks(found).map((each, at) => ({ ...each, rankedIn: groups[at] }));
+  return { ...empty, benchmarks, notes, isReusable: false };
 }
 
 export interface LoadedBenchmark {

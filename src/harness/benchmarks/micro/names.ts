@@ -41,6 +41,8 @@ export interface ListedBenchmark {
   /** Present if the benchmark has counts: 'only' if it cannot be timed. */
   readonly counts?: 'only' | 'too' | undefined;
   readonly isSized?: boolean | undefined;
+  /** Name of the group in which reports rank the benchmark of another runner. */
+  readonly rankedIn?: string | undefined;
 }
 
 function titleOf({ path, group }: RealName): string {

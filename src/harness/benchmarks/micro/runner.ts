@@ -88,6 +88,7 @@ export async function runSuites(suites: readonly Suite[], options: MicroOptions 
         after = options.speedNow?.();
         const result = {
           ...measured,
+          ...describeGroup(benchmark),
           ...(before && after && { speed: between(before, after) }),
           ...(thread && { thread }),
         };
@@ -97,6 +98,11 @@ export async function runSuites(suites: readonly Suite[], options: MicroOptions 
     });
   }
   return results;
+}
+
+function describeGroup(benchmark: Benchmark): Pick<Microbenchmark, 'group'> {
+  if (!('group' in benchmark) || benchmark.group === undefined) return {};
+  return { group: { name: benchmark.group, unit: benchmark.kind === 'process' ? 'process' : 'operation' } };
 }
 
 export function chooseTimeLimitMs(timeBudgetMs: number): number {
@@ -160,6 +166,10 @@ function selected(
     names.add(benchmark.name);
     if (slugOf(benchmark.name) !== benchmark.name) {
       results.push(failed(id, new Error(`a benchmark's name must be lower case words joined with '-', not '${benchmark.name}'`)));
+      return false;
+    }
+    if ('group' in benchmark && benchmark.group !== undefined && typeof benchmark.group !== 'string') {
+      results.push(failed(id, new Error(`a benchmark's group must be a string, not a value of type ${typeof benchmark.group}`)));
       return false;
     }
     // Use search(), because test() is stateful on a global regular expression.

@@ -11,6 +11,7 @@ import { reasonsOf } from './verdict/reasons.ts';
 import { layoutOf, plainDeep, type Style, table, type TextOptions } from './layout/text.ts';
 import { type Block, GAP, drawing, paragraph, section, sentenceList, separate } from './layout/block.ts';
 import { commitText, runOutcome } from './blocks/run.ts';
+import { groupSection } from './sections/benchmark-groups.ts';
 import { countSection, listTimed, timeSection } from './sections/microbenchmarks.ts';
 import { sizedSection } from './sections/sized-benchmarks.ts';
 import { coverageBlocks } from './blocks/coverage.ts';
@@ -38,6 +39,7 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
     heading(run),
     ...run.scenarios.map((scenario) => wholeScenario(scenario, dirname(files.path), width)),
     timeSection(listTimed(run)),
+    groupSection(run.microbenchmarks),
     countSection(run),
     sizedSection(run),
     observerSection(run.observerCost),

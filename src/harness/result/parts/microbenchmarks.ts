@@ -18,6 +18,13 @@ export const microbenchmark = z.strictObject({
     .enum(['ok', 'failed', 'idle'])
     .describe('idle: a call takes as long as one that does nothing, so there is no number; `error` says how it was seen'),
   error: z.string().optional(),
+  group: z
+    .strictObject({
+      name: z.string().describe('Such as the title of a `describe` block'),
+      unit: z.enum(['operation', 'process']).describe('What one time is of. Only benchmarks with the same unit are compared'),
+    })
+    .optional()
+    .describe('Reports rank the benchmarks of a suite that have the same group. Absent for a benchmark without one'),
   nanoseconds: z
     .strictObject({
       median: z.number().min(0),

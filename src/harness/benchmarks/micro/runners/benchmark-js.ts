@@ -47,11 +47,12 @@ export function offeringBenchmarkJs(real: BenchmarkJs): BenchmarkJs {
 }
 
 function offerAll(tasks: readonly Task[], groups: readonly string[], isAsync: boolean | undefined, onEnd: () => void): void {
+  const declaredIn = { identity: tasks, path: groups };
   for (const task of tasks) {
     // Listeners read these results, and there are none.
     Object.assign(task, { cycles: 1, hz: 1, stats: { ...task.stats, mean: 1, sample: [1] } });
     // `runScript` awaits the queue, and reports its error.
-    offers.make({ path: [...groups, task.name ?? 'benchmark'], start: () => startTask(task) }).catch(() => {});
+    offers.make({ path: [...groups, task.name ?? 'benchmark'], declaredIn, start: () => startTask(task) }).catch(() => {});
   }
   offers.queue = offers.queue.then(onEnd);
   offers.queue.catch(() => {});

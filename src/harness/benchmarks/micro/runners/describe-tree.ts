@@ -42,7 +42,7 @@ export async function offerTree(tree: Tree, suite: Declared, outer: readonly Dec
         const { benchmark, stop } = await starter().catch((error: unknown) => leave().then(() => Promise.reject(error as Error)));
         return { benchmark, stop: () => andThen(stop(), leave) };
       };
-      await offers.make({ path: pathOf(tasks), start });
+      await offers.make({ path: pathOf(tasks), declaredIn: { identity: suite, path: pathOf(around) }, start });
     } else if (tree.runTest !== undefined) {
       const leave = await enter(task);
       await andThen(tree.runTest(task, tasks), leave);

@@ -2,6 +2,7 @@
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
+import type { DeclaredGroup } from '../groups.ts';
 import { isThenable } from '../thenable.ts';
 import { type Offer, offers, type Started } from './offers.ts';
 
@@ -18,6 +19,8 @@ interface Trial {
 interface Mitata {
   bench(...args: unknown[]): Trial | undefined;
   group(...args: unknown[]): unknown;
+  /** Since mitata 1. */
+  summary(...args: unknown[]): unknown;
 }
 
 /**
@@ -31,30 +34,46 @@ interface Yielded {
   readonly [parameter: number]: () => unknown;
 }
 
-const trials: { readonly groups: readonly string[]; readonly trial: Trial; readonly work: Work }[] = [];
+/** The body of a call of `group` or `summary`. */
+interface Scope {
+  /** Names of the groups around its benchmarks. */
+  readonly groups: readonly string[];
+  /** The number of calls of `bench` directly in it. */
+  count: number;
+  /** Its benchmarks with the same arguments are compared. The key is the text of those arguments. */
+  readonly compared: Map<string, DeclaredGroup>;
+}
+
+const trials: { readonly scope: Scope | undefined; readonly trial: Trial; readonly work: Work }[] = [];
 
 /** Returns replacements for mitata's exports, which hand the benchmarks to Windtunnel instead of measuring them. */
-export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
-  let groups: readonly string[] = [];
+export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'summary' | 'run' | 'measure', unknown> {
+  let scope: Scope | undefined;
+  const within = (name: unknown, declare: () => unknown): unknown => {
+    const outer = scope;
+    const groups = [...(outer?.groups ?? []), ...(typeof name === 'string' ? [name] : [])];
+    scope = { groups, count: 0, compared: new Map() };
+    const leave = () => void (scope = outer);
+    const ended = declare();
+    return isThenable(ended) ? ended.then(leave) : leave();
+  };
   const bench = (...args: unknown[]) => {
     const work = args.find((arg) => typeof arg === 'function') as Work;
     const trial = real.bench(...args);
     if (args.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
-    trials.push({ groups, work, trial: trial ?? { _name: typeof args[0] === 'string' ? args[0] : work.name, _args: {} } });
+    if (scope !== undefined) scope.count++;
+    trials.push({ scope, work, trial: trial ?? { _name: typeof args[0] === 'string' ? args[0] : work.name, _args: {} } });
     return trial;
   };
   return {
     bench,
     baseline: bench,
     group(...args: unknown[]) {
-      const outer = groups;
       const [first] = args;
       const name = typeof first === 'object' && first !== null && 'name' in first ? first.name : first;
-      if (typeof name === 'string') groups = [...outer, name];
-      const leave = () => void (groups = outer);
-      const ended = real.group(...args);
-      return isThenable(ended) ? ended.then(leave) : leave();
+      return within(name, () => real.group(...args));
     },
+    summary: (...args: unknown[]) => within(undefined, () => real.summary(...args)),
     async run({ filter }: { readonly filter?: RegExp } = {}) {
       for (const offer of takeMitataOffers(filter)) await offers.make(offer);
       return { layout: [], context: {}, benchmarks: [] };
@@ -67,7 +86,7 @@ export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'gro
 
 /** Returns the benchmarks that have not run yet, as one `Offer` for each combination of a benchmark's arguments. */
 export function takeMitataOffers(filter?: RegExp): Offer[] {
-  return trials.splice(0).flatMap(({ groups, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
+  return trials.splice(0).flatMap(({ scope, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
     if (filter?.test(name) === false) return [];
     if (gc === 'inner')
       offers.notes.add(`mitata's gc('inner') is not applied: the time of '${name}' includes collecting its garbage`);
@@ -75,8 +94,22 @@ export function takeMitataOffers(filter?: RegExp): Offer[] {
       (all, [key, values]) => values.flatMap((value) => all.map((each) => ({ ...each, [key]: value }))),
       [{}],
     );
-    return combinations.map((values) => ({ path: [...groups, nameWith(name, values)], start: () => start(work, values) }));
+    return combinations.map((values) => ({
+      path: [...(scope?.groups ?? []), nameWith(name, values)],
+      declaredIn: scope && findGroup(scope, values),
+      start: () => start(work, values),
+    }));
   });
+}
+
+/**
+ * Sorting 10 items is no alternative to sorting 1,000, so each combination of arguments has a group. If a scope has only one
+ * benchmark, its arguments are the alternatives.
+ */
+function findGroup({ groups, count, compared }: Scope, values: Arguments): DeclaredGroup {
+  const sorted = Object.entries(values).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const shared = count === 1 ? '' : nameWith('', Object.fromEntries(sorted)).trim();
+  return compared.getOrInsertComputed(shared, () => ({ identity: Symbol(), path: shared === '' ? groups : [...groups, shared] }));
 }
 
 /** Fills '$key' in a name. Arguments that the name does not mention are appended, so that names stay distinct. */

@@ -24,7 +24,7 @@ export default Bench;`,
 import { tasksOfCurrentTest } from ${VITEST};
 export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
   mitata: `import { offeringMitata } from ${MITATA};
-export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
+export const { bench, baseline, group, summary, run, measure } = offeringMitata(real);`,
   benchmark: `import { offeringBenchmarkJs } from ${BENCHMARK_JS};
 const Benchmark = offeringBenchmarkJs(real.default);
 export const { Suite } = Benchmark;

@@ -2,6 +2,7 @@
 // a benchmark. The wrapped runner then hands the benchmark over as an `Offer` and waits, so the file's set-up is still in place.
 
 import type { Benchmark } from '../benchmark.ts';
+import type { DeclaredGroup } from '../groups.ts';
 import { makeKeys } from '../names.ts';
 import type { SelfTimed } from '../ready-benchmark.ts';
 
@@ -21,6 +22,8 @@ export interface Offer {
   readonly path: readonly string[];
   /** Name of the tinybench `Bench` that has this benchmark. It becomes part of the id only if `path` is ambiguous. */
   readonly group?: string | undefined;
+  /** The group whose benchmarks the runner would compare with this one. */
+  readonly declaredIn?: DeclaredGroup | undefined;
   /** Runs the hooks that precede the benchmark. @throws Error naming what is not supported */
   start(): Promise<Started>;
 }

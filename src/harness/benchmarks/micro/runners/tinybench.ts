@@ -56,7 +56,9 @@ export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[])
       const added = isAlone ? super.add(name, callIfStarted, { ...hooks, async: true }) : super.add(name, operation, hooks);
       const task = this.getTask(name);
       const tasks = tasksNow?.();
+      const named = this.name === undefined || this.name === '' ? [] : [this.name];
       const offer: Offer = {
+        declaredIn: { identity: this, path: tasks === undefined ? named : pathOf(tasks) },
         path: [...pathOf(tasks ?? []), name],
         // Ignore the name of a `Bench` that vitest created, because it is only a position number.
         group: tasks === undefined ? this.name : undefined,

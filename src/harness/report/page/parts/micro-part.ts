@@ -4,6 +4,7 @@ import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Microbenchmark, Run } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { blockParts, sectionPart } from '../html/page-renderer.ts';
+import { groupSection } from '../../text/sections/benchmark-groups.ts';
 import { countSection, listTimed, timeSection } from '../../text/sections/microbenchmarks.ts';
 import { sizedSection } from '../../text/sections/sized-benchmarks.ts';
 
@@ -27,7 +28,7 @@ export function microPart(run: Run): Part {
 ${run.microbenchmarks.length > MAX_UNFILTERED && FILTER}
 ${blockParts(timeSection(timed).blocks, 'Microbenchmarks', { chartColumn })}
 ${timed.length > 0 && markup`<p class="note">A sample is the mean of a batch of operations. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p>`}
-${sectionPart(countSection(run))}${sectionPart(sizedSection(run))}</section>`;
+${sectionPart(groupSection(run.microbenchmarks))}${sectionPart(countSection(run))}${sectionPart(sizedSection(run))}</section>`;
 }
 
 function drawing(id: string, { median, min, max, p75, p99, mad }: Nanoseconds): Markup {

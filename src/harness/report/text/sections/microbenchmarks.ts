@@ -10,6 +10,7 @@ import {
   instructionsText,
 } from '../../../../runtime/numbers.ts';
 import { type Microbenchmark, isCountOnly } from '../../../result/parts/microbenchmarks.ts';
+import { rankGroups } from '../../../compare/figures/rank-benchmarks.ts';
 import { perOperation } from '../../../result/documents/comparison.ts';
 import type { Run } from '../../../result/schema.ts';
 import { explainSpread, explainUnsettled, findShownTime, formatTime, hasQuietTimes } from '../figures/benchmark-spread.ts';
@@ -29,6 +30,7 @@ import {
 } from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { quote, quoteSentence, series } from '../layout/phrase.ts';
+import { groupTable } from './benchmark-groups.ts';
 import { sizedTable, summariseSized } from './sized-benchmarks.ts';
 
 const MAX_KEPT_ROWS = 16;
@@ -69,6 +71,7 @@ export function briefMicrobenchmarks(run: Run): Block[] {
     { ...section('microbenchmarks', [{ ...briefTable(shown), shortening }], { subtitle }), only: 'terminal' },
     ...(sized === '' ? [] : [paragraph(quoteSentence(sized), { indent: 4, tone: 'faint', only: 'terminal' })]),
     foldForMarkdown('Microbenchmarks', briefTable(timed)),
+    foldForMarkdown('Groups, the fastest first', groupTable(timed), rankGroups(timed).length),
     foldForMarkdown('Benchmarks at their limits', sizedTable(run)),
     foldForMarkdown('Counted benchmarks', countTable(run)),
   ];
@@ -79,8 +82,8 @@ function briefTable(timed: readonly Microbenchmark[]): Table {
   return { ...selectColumns(timeTable(timed), ({ head }) => BRIEF_HEADS.has(head)), caption };
 }
 
-function foldForMarkdown(title: string, whole: Table): Table {
-  const rows = whole.rows.map((row) => ({ ...row, foldedUnder: `${title}: ${formatCount(whole.rows.length)}` }));
+function foldForMarkdown(title: string, whole: Table, count = whole.rows.length): Table {
+  const rows = whole.rows.map((row) => ({ ...row, foldedUnder: `${title}: ${formatCount(count)}` }));
   return { ...whole, rows, only: 'markdown', maxMarkdownRows: MAX_MARKDOWN_BENCHMARKS };
 }
 
