@@ -16,6 +16,12 @@ export interface ProfileSummary {
   readonly maxUnlistedMs: number;
 }
 
+/** The time of a function for one request, in both results. */
+interface TimeChange {
+  readonly base: number;
+  readonly head: number;
+}
+
 /** A function must have grown by this factor beside the rest of its service. A compiler's choices move shares by less. */
 const MIN_ODDS_RATIO = 2;
 /** The gain must be this many standard errors of the two shares. Chance gives that for one function in 160. */
@@ -31,24 +37,41 @@ export function findGrownShares(base: ProfileSummary, head: ProfileSummary, clea
   const [before, after] = withFunctionKeys(base.functions, head.functions);
   const unlisted = new Set(after.map(({ key }) => key)).difference(new Set(before.map(({ key }) => key)));
   const bounds = [...unlisted].map((key) => ({ key, time: base.maxUnlistedMs }));
-  const min = { factor: MIN_PROFILE_GAIN.factor, time: MIN_PROFILE_GAIN.share * head.cpuMs };
-  const isClearlySlower = head.cpuMs >= clearly * base.cpuMs;
-  const grown: GrownFunction[] = [];
-  // One function's gain lowers the share of all others, and would hide a second one. So it is taken out once it is certain.
-  const restMs = { base: base.cpuMs, head: head.cpuMs };
-  for (const gain of findGrownFunctions([...before, ...bounds], after, min)) {
-    if (!isClearlySlower && !hasShareGrown(toShare(gain.base, restMs.base), toShare(gain.head, restMs.head), base, head))
-      continue;
-    restMs.base -= gain.base;
-    restMs.head -= gain.head;
-    const isUpperBound = unlisted.has(gain.entry.key) && gain.base > 0;
-    grown.push({
-      code: gain.entry.code,
-      base: { ...toCost(gain.base, base), ...(isUpperBound && { isUpperBound }) },
-      head: toCost(gain.head, head),
+  const gains = findGrownFunctions([...before, ...bounds], after, limitGain(head));
+  const losses = findGrownFunctions(after, before, limitGain(base)).map((loss) => ({ base: loss.head, head: loss.base }));
+  const confirmed = head.cpuMs >= clearly * base.cpuMs ? gains : confirmChanges([...gains, ...losses], base, head);
+  return gains
+    .filter((gain) => confirmed.includes(gain))
+    .map((gain) => {
+      const isUpperBound = unlisted.has(gain.entry.key) && gain.base > 0;
+      const from = { ...toCost(gain.base, base), ...(isUpperBound && { isUpperBound }) };
+      return { code: gain.entry.code, base: from, head: toCost(gain.head, head) };
     });
+}
+
+function limitGain({ cpuMs }: ProfileSummary): { factor: number; time: number } {
+  return { factor: MIN_PROFILE_GAIN.factor, time: MIN_PROFILE_GAIN.share * cpuMs };
+}
+
+/**
+ * Returns the changes that also show in the shares. One function's change moves the shares of all others: if a function with two
+ * thirds of the time goes, every other share triples. So the largest move is judged first, and then left out of both profiles.
+ */
+function confirmChanges(changes: readonly TimeChange[], base: ProfileSummary, head: ProfileSummary): TimeChange[] {
+  const moveOf = (change: TimeChange): number => Math.abs(toCost(change.head, head).share - toCost(change.base, base).share);
+  const restMs = { base: base.cpuMs, head: head.cpuMs };
+  const confirmed: TimeChange[] = [];
+  for (const change of changes.toSorted((a, b) => moveOf(b) - moveOf(a))) {
+    const before = toShare(change.base, restMs.base);
+    const after = toShare(change.head, restMs.head);
+    const hasMoved =
+      change.head > change.base ? hasShareGrown(before, after, base, head) : hasShareGrown(after, before, head, base);
+    if (!hasMoved) continue;
+    restMs.base -= change.base;
+    restMs.head -= change.head;
+    confirmed.push(change);
   }
-  return grown;
+  return confirmed;
 }
 
 function toShare(ms: number, allMs: number): number {

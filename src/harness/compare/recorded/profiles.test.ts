@@ -43,6 +43,8 @@ test.for<[string, Times, Times, string[]]>([
   ['the same code', BASE, { render: 3_700, sort: 2_200 }, []],
   ['a machine that is three times slower', BASE, { render: 12_000, sort: 5_100 }, []],
   ['another function that got faster', BASE, { render: 100, sort: 1_700 }, []],
+  ['a function that went, on a slower machine', { ...BASE, discount: 12_000 }, { render: 8_000, sort: 3_400 }, []],
+  ['a new function, on a faster machine', BASE, { render: 2_000, sort: 850, discount: 2_150 }, ['discount:7']],
   ['too few samples', { render: 40, sort: 17 }, { render: 40, sort: 17, discount: 43 }, []],
   ['a function that moved to another line', BASE, { 'render shop.js:90': 4_000, 'sort shop.js:99': 1_700 }, []],
   ['a function that had most of the time already', BASE, { ...BASE, render: 12_000 }, ['render:7']],
