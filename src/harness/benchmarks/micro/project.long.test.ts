@@ -225,9 +225,9 @@ test(
     expect(outcomesOf(await project.measure('chain'))).toEqual(['chain/waits: ok', 'chain/next: ok']);
     expect(outcomesOf(await project.measure('sizes/of-1'))).toEqual(['sizes/of-1-sum: ok']);
     expect(project.read('size')).toBe('1');
-    expect(outcomesOf(await project.measure('strings'))).toEqual(
-      ['counts', 'parses', 'waits'].map((name) => `strings/${name}: ok`),
-    );
+    const strings = await project.measure('strings');
+    expect(outcomesOf(strings)).toEqual(['counts', 'parses', 'waits'].map((name) => `strings/${name}: ok`));
+    expect(strings).toMatchObject(Array.from({ length: 3 }, () => ({ group: { name: 'group 1' } })));
     expect(project.read('called')).toBe('true');
   },
 );

@@ -62,7 +62,7 @@ test.each<[unknown, string | undefined]>([
 
 test('the rule for abbreviations lets no random token pass as the name of an operation', () => {
   const random = new Random(1);
-  const letters = [...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_'];
+  const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_'.split('');
   const tokens = Array.from({ length: 2_000 }, () => Array.from({ length: 24 }, () => random.pick(letters)).join(''));
   const named = tokens.filter((operationName) => identify('POST', '/api', { operationName, extensions: {} }).operation);
   expect(named.filter(looksRandom)).toEqual([]);
