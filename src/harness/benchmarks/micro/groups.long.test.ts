@@ -4,7 +4,7 @@ import { measureProject } from './project.ts';
 import { Project } from './testing/project.ts';
 
 const MITATA = `import { bench, group, run, summary } from 'mitata';
-  const work = () => Math.random();
+  const work = () => JSON.parse("[1]");
   group('sort', () => summary(() => {
     bench('a $n', work).args('n', [1, 2]);
     bench('b $n', work).args('n', [1, 2]);
@@ -17,12 +17,12 @@ const MITATA = `import { bench, group, run, summary } from 'mitata';
 const TINYBENCH = `import { Bench } from 'tinybench';
   for (const [name, tasks] of [[undefined, 'ab'], ['same', 'cd'], ['same', 'ef'], ['alone', 'g']]) {
     const bench = new Bench({ name });
-    for (const task of tasks) bench.add(task, () => Math.random());
+    for (const task of tasks) bench.add(task, () => JSON.parse("[1]"));
     await bench.run();
   }`;
 
 const VITEST = `import { bench, describe, test } from 'vitest';
-  const work = () => Math.random();
+  const work = () => JSON.parse("[1]");
   describe('outer', () => {
     bench('a', work);
     describe('inner', () => { bench('b', work); bench('c', work); });
@@ -76,7 +76,7 @@ test("vitest's benchmarks are grouped by their innermost describe, or by bench.c
 
 test('results have the group of a runner, or the one that a suite declares, with its unit', async () => {
   using project = new Project({
-    'bench/own.js': `const operation = () => Math.random();
+    'bench/own.js': `const operation = () => JSON.parse("[1]");
       export default { name: 'own', prepare: () => ({ benchmarks: [
         { name: 'call', group: 'ways', operation },
         { name: 'start', group: 'ways', kind: 'process', command: ['true'] },
@@ -84,7 +84,7 @@ test('results have the group of a runner, or the one that a suite declares, with
         { name: 'wrong', group: 7, operation },
       ] }) };`,
     'bench/tiny.js': `import { Bench } from 'tinybench';
-      await new Bench({ name: 'pair' }).add('a', () => Math.random()).add('b', () => Math.random()).run();`,
+      await new Bench({ name: 'pair' }).add('a', () => JSON.parse("[1]")).add('b', () => JSON.parse("[1]")).run();`,
   });
   const { results } = await measureProject(project.folder, {
     timeBudgetMs: 10,

@@ -58,6 +58,7 @@ function formatFactor(factor: number): string {
 function explainStandings(standings: ReadonlySet<Standing>): string {
   const texts: string[] = [];
   if (standings.has('within noise')) texts.push('No clear difference: it is within the noise between processes.');
-  if (standings.has('unsettled')) texts.push('Undecided: a benchmark was measured once, or was still warming up. Raise --time.');
+  if (standings.has('unsettled'))
+    texts.push('Undecided: a benchmark was measured once, or was still warming up; try `micro --time 2s`.');
   return texts.join(' ');
 }
