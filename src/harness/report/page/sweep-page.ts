@@ -2,14 +2,16 @@
 
 import type { Sweep, SweepRow, SweepTable, SweptSetting } from '../../result/documents/sweep.ts';
 import { groupAlong } from '../../result/documents/sweep-groups.ts';
-import { describeMethod, sweepOutcome, sweepRemarks, tableBlocks } from '../text/blocks/sweep.ts';
+import { describeMethod, sweepOutcome, sweepRemarks } from '../text/blocks/sweep.ts';
 import { plainDeep } from '../text/layout/text.ts';
-import { nameVariant } from '../text/sweep/sweep-table.ts';
+import { describeTable } from '../text/sweep/sweep-sentences.ts';
+import { nameVariant, sweepTable } from '../text/sweep/sweep-table.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { seriesStyle } from './charts/shades.ts';
 import type { ChartData, ChartSeries } from './client/chart-data.ts';
 import { renderDocument } from './html/document.ts';
 import { markup, type Part } from './html/markup.ts';
+import { phraseMarkup } from './html/phrase-markup.ts';
 import { blockParts, outcomeBanner } from './html/page-renderer.ts';
 
 const CHART_HEIGHT = 220;
@@ -32,11 +34,12 @@ ${tables}</main>`.text;
 
 function tablePart(table: SweepTable, sweep: Sweep, charts: ChartPlaces): Part {
   const { reference } = table;
-  const note = reference === undefined ? '' : `factor beside ${nameVariant(sweep, reference)}; the bars are its interval`;
+  const note = reference === undefined ? '' : `factor beside ${nameVariant(sweep, reference)}`;
   const drawn = reference === undefined ? [] : sweep.settings.map((setting, at) => chartOf(table, setting, at, sweep));
   return markup`<section class="card changes"><h2>${table.name} <span class="note">${describeMethod(table).join(', ')}</span></h2>
-${blockParts(tableBlocks(table, sweep), table.name)}
-<div class="columns">${drawn.map((chart) => charts.add(chart, note))}</div></section>`;
+${describeTable(table, sweep).map((sentence) => markup`<p><strong>${phraseMarkup(sentence)}</strong></p>`)}
+${blockParts([sweepTable(table, sweep)], table.name)}</section>
+${drawn.length > 0 && markup`<div class="card changes"><div class="columns">${drawn.map((chart) => charts.add(chart, note))}</div></div>`}`;
 }
 
 /** Draws a line along the values of one setting for each combination of the others. */

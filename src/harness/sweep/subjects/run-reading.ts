@@ -36,7 +36,9 @@ function findProblem({ exit, scenarios: [scenario] }: Run): VariantProblem | und
   if (exit.code === EXIT.passed) return undefined;
   const kind = PROBLEMS.get(exit.code) ?? 'error';
   const reason = kind === 'error' ? scenario?.statusReason : undefined;
-  return { kind, reason: reason ?? exit.reasons.join('; ') };
+  const prefix = `${scenario?.name}: `;
+  const sentences = exit.reasons.map((each) => (each.startsWith(prefix) ? each.slice(prefix.length) : each));
+  return { kind, reason: reason ?? sentences.join('; ') };
 }
 
 /**

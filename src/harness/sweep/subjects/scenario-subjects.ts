@@ -2,7 +2,7 @@
 // the variant's environment.
 
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { environmentForTree } from '../../../runtime/tree-path.ts';
 import { runInChild } from '../../run/run-file.ts';
@@ -52,7 +52,12 @@ function makeSubject({ name, args, runMs }: SweptScenario, position: number, con
       if (reading.problem?.kind !== 'violation') signal.throwIfAborted();
       // All variants must be ranked by one figure, even if a setting changes the kind of load.
       if (reading.figure !== undefined) measure ??= reading.figure.measure === 'throughput' ? 'throughput' : 'mean';
-      return [{ ...reading, variant: side.variant, report: join(path, 'report.html') }];
+      // Paths in the result's folder stay valid if that folder is moved.
+      const problem = reading.problem && {
+        ...reading.problem,
+        reason: reading.problem.reason.replaceAll(join(resultFolder, sep), ''),
+      };
+      return [{ ...reading, problem, variant: side.variant, report: join(path, 'report.html') }];
     },
   };
 }

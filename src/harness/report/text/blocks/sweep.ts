@@ -30,7 +30,7 @@ export function describeMethod({ measure, better, rounds }: SweepTable): string[
   return [MEASURE_WORDS[measure], `${better} is better`, plural(rounds, 'round')];
 }
 
-export function tableBlocks(table: SweepTable, sweep: Sweep): Block[] {
+function tableBlocks(table: SweepTable, sweep: Sweep): Block[] {
   return [sweepTable(table, sweep), ...describeTable(table, sweep).map((text) => paragraph(text, { tone: 'strong' }))];
 }
 

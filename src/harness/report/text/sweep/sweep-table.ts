@@ -5,7 +5,7 @@ import type { Sweep, SweepRow, SweepStep, SweepTable, VariantProblem } from '../
 import { trendValueText } from '../comparison/trend-format.ts';
 import { describeBreach, describeResource } from '../figures/max-rate.ts';
 import { type Column, type MarkedCell, numberColumn, type Row, type Table, textColumn, unnamedColumn } from '../layout/block.ts';
-import { type Phrase, quote, quoteFile } from '../layout/phrase.ts';
+import { type Phrase, quote, quoteLink } from '../layout/phrase.ts';
 
 interface SweepColumn {
   readonly column: Column;
@@ -66,22 +66,24 @@ function listColumns(table: SweepTable, sweep: Sweep): SweepColumn[] {
     column: { ...numberColumn(head), minScreenWidth: BASIC_WIDTH + nameWidth + rank * FIGURE_WIDTH },
     cell: ({ load }) => load && text(load),
   });
+  const hasFailures = table.rows.some(({ load }) => load !== undefined && load.failedShare > 0);
   const hasRateColumn = table.measure === 'mean';
   return [
-    { column: textColumn('variant'), cell: ({ variant }) => quote(nameVariant(sweep, variant)) },
+    { column: textColumn('variant'), cell: (row) => nameCell(row, sweep) },
     { column: numberColumn(FIGURE_HEADS[table.measure]), cell: (row) => valueCell(row, table) },
     { column: numberColumn('factor'), cell: ({ factor }) => (factor === undefined ? undefined : factorText(factor)) },
     { column: numberColumn(isSearch ? 'range' : '95 % interval'), cell: intervalText },
     figureOfLoad('p50', 2, ({ p50 }) => (p50 === undefined ? undefined : formatLatency(p50))),
     figureOfLoad('p95', 1, ({ p95 }) => (p95 === undefined ? undefined : formatLatency(p95))),
     figureOfLoad('per second', 3, ({ okPerSecond }) => (hasRateColumn ? formatRate(okPerSecond) : undefined)),
-    { column: numberColumn('failed'), cell: ({ load }) => (load?.failedShare ? formatShare(load.failedShare) : undefined) },
+    { column: numberColumn('failed'), cell: ({ load }) => (hasFailures ? load && formatShare(load.failedShare) : undefined) },
     { column: unnamedColumn('outcome'), cell: (row) => outcomeCell(row, table, sweep) },
-    {
-      column: { ...textColumn('run'), only: 'page' },
-      cell: ({ report }) => (report === undefined ? undefined : quoteFile(report, 'report')),
-    },
   ];
+}
+
+function nameCell({ variant, report }: SweepRow, sweep: Sweep): Phrase {
+  const name = nameVariant(sweep, variant);
+  return report === undefined ? quote(name) : quoteLink(name, `./${report}`);
 }
 
 function valueCell({ value, limit }: SweepRow, { unit, name }: SweepTable): MarkedCell | undefined {
