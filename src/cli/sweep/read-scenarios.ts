@@ -10,6 +10,7 @@ import type { SweepOptions } from '../../harness/sweep/sweep-options.ts';
 import type { SweepVariant } from '../../harness/sweep/variants.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { ExpectedError, UsageError } from '../../runtime/exit-code.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { findUses, flag, optionNames } from '../command.ts';
 import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { MAX_RATE_OPTIONS } from '../options/max-rate-options.ts';
@@ -61,7 +62,7 @@ function forwardFlags(invocation: SweepInvocation, inputs: Inputs): string[] {
 function nameLoad({ traffic }: DescribedInputs): string {
   switch (traffic.kind) {
     case 'url':
-      return traffic.requests.map(({ method = 'GET', url }) => `${method} ${String(url).replace(/\?.*/s, '')}`).join(', ');
+      return traffic.requests.map(({ method = 'GET', url }) => `${method} ${shownUrl(url).replace(/\?.*/s, '')}`).join(', ');
     case 'script':
     case 'har':
       return basename(traffic.path);

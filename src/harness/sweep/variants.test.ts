@@ -48,5 +48,5 @@ test('a variable is mentioned as a whole word in a file or a command, but not in
     writeFileSync(join(folder, name, 'file'), text);
   }
   const mentioned = await findMentions(['POOL_SIZE', 'POOL', 'DEBUG', 'LEVEL'], [folder], ['gzip -$LEVEL']);
-  expect([...mentioned].sort()).toEqual(['LEVEL', 'POOL_SIZE']);
+  expect(mentioned).toEqual(new Set(['LEVEL', 'POOL_SIZE']));
 });

@@ -8,7 +8,7 @@ import { meanOf, sum } from '../../../runtime/sum.ts';
 export interface TrimmedMean {
   readonly mean: number;
   /** Returns the distance from the mean to each end of a two-sided interval. Infinity for a single value. */
-  margin(confidence: number): number;
+  readonly margin: (confidence: number) => number;
 }
 
 /** Share of the values that is left out at each end. It is small, because each value that goes costs a degree of freedom. */
