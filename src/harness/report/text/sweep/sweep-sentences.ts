@@ -67,9 +67,8 @@ function sizeText(step: SweepStep): string {
 
 /** Returns undefined for a setting that has changed something, or may have. */
 export function describeIdleSetting({ kind, name, isMentioned, hasEffect }: SweptSetting): Phrase | undefined {
-  if (kind !== 'variable' || hasEffect === true) return undefined;
+  if (kind !== 'variable' || hasEffect !== false) return undefined;
   if (isMentioned === false)
     return phrase`${quote(name)} seems to reach nothing: no file that could read it has its name, and it changed no figure. Check its spelling. A container gets only the variables that its compose file lists.`;
-  if (hasEffect === undefined) return undefined;
   return phrase`${quote(name)} changed no figure beyond the noise. If it should have, check that it reaches the program, and that the load is high enough to need it.`;
 }
