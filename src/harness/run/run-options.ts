@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { AgentsOptions } from '../load/generators/agents/agents.ts';
 import type { GenerateOptions, GeneratorsOptions } from '../load/generators/generators.ts';
 import type { RequestLog } from '../load/statistics/files/request-log.ts';
-import type { RecorderSnapshot } from '../load/statistics/recorder.ts';
+import type { Listener, RecorderSnapshot } from '../load/statistics/recorder.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import type { MetricsSource, ListenAddress } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
@@ -110,6 +110,8 @@ export interface RunScenarioOptions {
   readonly onScrape?: ScraperOptions['onScrape'];
   /** Receives every request. Default: requests are not logged. */
   readonly requests?: RequestLog | undefined;
+  /** Gets the outcome of every arrival. */
+  readonly listener?: Listener | undefined;
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
   /** Names the run in its spans. Default: the name of `folder`. */

@@ -163,6 +163,17 @@ describe('the knee', () => {
   });
 });
 
+test('a machine without CPU to spare above the knee leaves only a lower bound', async () => {
+  const all = await measureSteps(4, 10_000);
+  const limits = defaultLimits({ operationTimeoutMs: 2_000 });
+  const bounded = saturationOf({ load: 'rising', p99Ms: LIMIT_MS }, all, [], limits, () => 'other programs used half of it');
+  expect(bounded).toMatchObject({ outcome: 'machine-limited', knee: 200 });
+  expect(bounded.steps.map(({ machine }) => machine !== undefined)).toEqual([false, false, true, true, true]);
+  expect(saturationProblems(bounded, [{ metric: 'knee', threshold: '>=250', passed: false, aborted: false }])).toEqual([
+    'this machine, not the system, was the limit at 300/s (other programs used half of it): the highest sustainable rate is only known to be at least 200/s; use an idle or a larger machine',
+  ]);
+});
+
 describe('a generator in trouble', () => {
   const busy = (from: number) => (rate: number) => (rate >= from ? { cpu: 0.99 } : {});
 

@@ -1,7 +1,7 @@
 // Makes a scenario's result from the tries of a search: the result of one try, with the answer added.
 
 import { known } from '../../../runtime/assert.ts';
-import { formatRate } from '../../../runtime/numbers.ts';
+import { formatCount, formatRate } from '../../../runtime/numbers.ts';
 import { Recorder } from '../../load/statistics/recorder.ts';
 import { evaluateThresholds } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import type { LimitingResource, MaxRate, RateTry } from '../../result/parts/max-rate.ts';
@@ -11,7 +11,7 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { withNotes } from '../pass-failures.ts';
 import { judgeSpeed } from '../scenario-result.ts';
 import { isOutsideSystem } from './limiting-resource.ts';
-import { findRange, MAX_TRIES } from './next-try.ts';
+import { findRange, isSaturated, MAX_TRIES } from './next-try.ts';
 import type { SearchEnd } from './search.ts';
 import { isOnKnee, shareRate } from './try-scenario.ts';
 
@@ -70,7 +70,17 @@ function chooseResource(tries: readonly RateTry[], failed: RateTry | undefined):
   const listResources = (some: readonly RateTry[]): LimitingResource[] => some.flatMap(({ resource }) => resource ?? []);
   if (listResources(tries.filter(({ rate }) => rate === failed.rate)).every(isOutsideSystem)) return failed.resource;
   const above = tries.filter(({ rate }) => rate >= failed.rate).toSorted((a, b) => a.rate - b.rate);
-  return listResources(above).find((each) => each.kind !== 'unknown' && !isOutsideSystem(each)) ?? { kind: 'unknown' };
+  const named = listResources(above).find((each) => each.kind !== 'unknown' && !isOutsideSystem(each));
+  return named ?? describeConcurrency(tries, above);
+}
+
+/** By Little's law, a queueing system's throughput times its time without a queue is the number of iterations that it serves at once. */
+function describeConcurrency(tries: readonly RateTry[], above: readonly RateTry[]): LimitingResource {
+  const queued = above.find((each) => isSaturated(each) && each.errors + each.dropped === 0);
+  const idleMs = Math.min(...tries.flatMap(({ held, p50 }) => (held ? (p50 ?? []) : [])));
+  if (queued === undefined || idleMs === Infinity) return { kind: 'unknown' };
+  const atOnce = Math.max(1, Math.round((queued.achieved * idleMs) / 1_000));
+  return { kind: 'unknown', evidence: `it serves about ${formatCount(atOnce)} at a time` };
 }
 
 /** A wrong result must be reported, at whatever rate. After Ctrl-C or an error, the highest rate that held says more. */

@@ -19,7 +19,7 @@ export async function findMaxRate(scenario: ValidScenario, options: SearchOption
   const tries = cleanup.use(new ScenarioTries(scenario, options));
   const { confirmMs, warmupMs } = options.maxRate;
   const minWarmupMs = warmupMs ?? (tries.isFresh ? Math.max(WARM_UP_MS.fresh, scenario.warmupMs) : WARM_UP_MS.running);
-  const end = await searchRate(tries, { firstRate: chooseFirstRate(scenario), confirmMs, minWarmupMs });
+  const end = await searchRate(tries, { firstRate: chooseFirstRate(scenario), confirmMs, minWarmupMs, onTried: options.onTried });
   const { shown, result } = concludeSearch(scenario, end);
   await tries.report(shown);
   return result;

@@ -1,6 +1,7 @@
 // Lets a system recover from one try of a search before the next. A system that is still unwell would fail at a rate that it holds.
 
 import type { RateTry } from '../../result/parts/max-rate.ts';
+import { isOutsideSystem } from './limiting-resource.ts';
 import { isSaturated, type PlannedTry } from './next-try.ts';
 import type { PlayedTry, TriedSystem } from './tried-system.ts';
 import { sizeTry, type TryLengths } from './try-size.ts';
@@ -38,7 +39,12 @@ export class Recovery<Played extends PlayedTry> {
    * Resolves when the system is ready for the next try, or needs only a pause to be.
    * @param held the try with the highest rate that held
    */
-  async prepare(next: PlannedTry, previous: Played | undefined, held: RateTry | undefined, lengths: TryLengths): Promise<Readiness<Played>> {
+  async prepare(
+    next: PlannedTry,
+    previous: Played | undefined,
+    held: RateTry | undefined,
+    lengths: TryLengths,
+  ): Promise<Readiness<Played>> {
     if (previous === undefined || this.#system.isFresh) return { kind: 'ready', restMs: 0 };
     const { tried } = previous;
     if (tried.breach?.kind === 'crash') return this.#restart();
@@ -47,7 +53,7 @@ export class Recovery<Played extends PlayedTry> {
     if (tried.held || (!isSaturated(tried) && tried.errors === 0)) return { kind: 'ready', restMs: minRestMs };
     if (held === undefined) return { kind: 'ready', restMs: estimateBacklogMs(previous) };
 
-    const hasCollapsed = tried.achieved < HEALTHY_SHARE * held.rate;
+    const hasCollapsed = tried.achieved < HEALTHY_SHARE * held.rate && !wasDisturbed(tried);
     const restMs = Math.max(minRestMs, this.#provenRestMs, hasCollapsed ? COLLAPSE_REST_MS : 1);
     // A try that fails for lack of rest is harmless, because only a repeat can bound the answer. A dead system is always probed.
     if (restMs === this.#provenRestMs && !next.isRepeat && tried.achieved > 0) return { kind: 'ready', restMs };
@@ -58,11 +64,14 @@ export class Recovery<Played extends PlayedTry> {
     const planned = { rate: PROBE.rateShare * held.rate, isConfirmation: false };
     const size = sizeTry(planned, { ...lengths, minWarmupMs: PROBE.warmupMs, confirmMs: PROBE.measuredMs });
     const firstRestMs = Math.max(minRestMs, Math.min(...RESTS_MS));
-    for (const restMs of [firstRestMs, ...RESTS_MS.filter((ms) => ms > firstRestMs)]) {
+    // A restart is quicker than the long pauses.
+    const maxRestMs = this.#system.restart === undefined ? Infinity : COLLAPSE_REST_MS;
+    for (const restMs of [firstRestMs, ...RESTS_MS.filter((ms) => ms > firstRestMs && ms <= maxRestMs)]) {
       const probe = await this.#system.play({ ...size, restMs, purpose: 'probe' });
       if (probe.endsSearch) return { kind: 'stopped', probe };
       if (probe.tried.breach?.kind === 'crash') break;
-      if (!isHealthy(probe.tried, held)) continue;
+      const isExcused = restMs >= COLLAPSE_REST_MS && wasDisturbed(probe.tried);
+      if (!isExcused && !isHealthy(probe.tried, held)) continue;
       this.#provenRestMs = restMs;
       return { kind: 'ready', restMs: 0 };
     }
@@ -83,6 +92,11 @@ function isHealthy(probe: RateTry, held: RateTry): boolean {
   const heldMs = held.p50 ?? held.max;
   if (probeMs === undefined || heldMs === undefined) return probe.held;
   return probeMs <= HEALTHY_MEDIAN.factor * heldMs + HEALTHY_MEDIAN.slackMs;
+}
+
+/** Whether the generator or a busy machine explains why a system that still serves requests did badly. No pause would mend that. */
+function wasDisturbed({ achieved, resource }: RateTry): boolean {
+  return achieved > 0 && resource !== undefined && isOutsideSystem(resource);
 }
 
 function estimateBacklogMs({ tried, unanswered }: PlayedTry): number {

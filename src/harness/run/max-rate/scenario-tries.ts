@@ -19,14 +19,12 @@ import { HiddenSettingError } from '../profilers/profiler-guard.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { runScenario } from '../run.ts';
 import { failedResult } from '../scenario-result.ts';
+import { IterationTimer } from './iteration-timer.ts';
 import { endsSearch, judgeTry } from './judge-try.ts';
 import { findLimitingResource } from './limiting-resource.ts';
 import type { MaxRateOptions } from './options.ts';
 import type { PlayedTry, TriedSystem, TryOrder } from './tried-system.ts';
 import { shareRate, toTryScenario } from './try-scenario.ts';
-
-/** A queue lengthens the slow iterations of an overloaded try, but hardly its quickest. This bounds the estimate by that one. */
-const MAX_TIMES_QUICKEST = 5;
 
 export interface SearchOptions extends RunScenarioOptions {
   readonly maxRate: MaxRateOptions;
@@ -64,16 +62,18 @@ export class ScenarioTries implements TriedSystem<ScenarioTry>, AsyncDisposable 
   }
 
   async play(order: TryOrder): Promise<ScenarioTry> {
-    const { clock, signal, maxRate, onTry, onTried, print } = this.#options;
+    const { clock, signal, maxRate, onTry, print } = this.#options;
     const notes: string[] = [];
     const resized = toTryScenario(this.#scenario, order, maxRate.generators);
     const scenario = this.#options.agents === undefined ? fitToFileLimit(resized, (note) => notes.push(note)) : resized;
     onTry?.(scenario, describeOrder(order));
 
+    const timer = new IterationTimer();
     const meter = new MachineMeter();
     const printed: ScenarioTry['printed'][number][] = [];
     let othersShare = 0;
     const measured = await this.#run(scenario, {
+      listener: timer,
       beforeLoad: async () => {
         const restMs = this.#idleSinceMs + order.restMs - clock.now();
         if (restMs > 0) {
@@ -101,10 +101,9 @@ export class ScenarioTries implements TriedSystem<ScenarioTry>, AsyncDisposable 
       tried = { ...tried, resource: findLimitingResource(tried, result, scenario, machine) };
     }
     const isLast = endsSearch(result, tried);
-    if (order.purpose !== 'probe' && !isLast) onTried?.(tried);
     const folder = await this.#setFilesAside();
     const unanswered = result.totals.info;
-    return { tried, result, folder, printed, endsSearch: isLast, iterationMs: estimateIterationMs(result), unanswered };
+    return { tried, result, folder, printed, endsSearch: isLast, iterationMs: timer.iterationMs, unanswered };
   }
 
   /** Puts the files of this try where its result names them, and prints its script's summary. */
@@ -157,18 +156,6 @@ export class ScenarioTries implements TriedSystem<ScenarioTry>, AsyncDisposable 
 function needsFreshSystem({ hooks, loads, readCalls, system }: ValidScenario, { profiles }: RunScenarioOptions): boolean {
   if (hooks !== undefined || profiles === true || readCalls !== false || factsOf(system).store !== undefined) return true;
   return Object.values(loads).some(({ workload }) => isChecked(workload) || keepsData(workload));
-}
-
-function estimateIterationMs({ statistics }: ScenarioResult): number | undefined {
-  const times = statistics.filter(({ outcome }) => outcome === 'ok');
-  if (times.length === 0) return undefined;
-  const byOperation = Map.groupBy(times, ({ load, operation }) => `${load} ${operation}`);
-  const estimates = [...byOperation.values()].map((cells) => {
-    const quickestMs = Math.min(...cells.map(({ serviceTime }) => serviceTime.min));
-    const slowestMs = Math.max(...cells.map(({ serviceTime }) => serviceTime.max));
-    return Math.min(slowestMs, MAX_TIMES_QUICKEST * quickestMs);
-  });
-  return Math.max(...estimates);
 }
 
 function describeOrder({ purpose, rate }: TryOrder): string {

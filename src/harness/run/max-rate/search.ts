@@ -8,6 +8,8 @@ import { sizeTry, type TryLengths } from './try-size.ts';
 
 export interface SearchSettings extends Omit<TryLengths, 'iterationMs'> {
   readonly firstRate: number;
+  /** Gets each try that counts. */
+  readonly onTried?: ((tried: RateTry) => void) | undefined;
 }
 
 export interface SearchEnd<Played> {
@@ -36,7 +38,11 @@ export async function searchRate<Played extends PlayedTry>(
     if (readiness.kind === 'not-recovered') return { outcome: 'not-recovered', tries };
 
     const size = sizeTry(next, lengths);
-    const played = await system.play({ ...size, restMs: readiness.restMs, purpose: next.isConfirmation ? 'confirmation' : 'try' });
+    const played = await system.play({
+      ...size,
+      restMs: readiness.restMs,
+      purpose: next.isConfirmation ? 'confirmation' : 'try',
+    });
     if (played.endsSearch) return { outcome: 'stopped', tries, stoppedBy: played };
     previous = played;
 
@@ -44,7 +50,9 @@ export async function searchRate<Played extends PlayedTry>(
     const isFirstEstimate = iterationMs === undefined;
     if (played.iterationMs !== undefined) iterationMs = Math.min(iterationMs ?? Infinity, played.iterationMs);
     const wasTooShort = sizeTry(next, { ...settings, iterationMs: iterationMs ?? 0 }).warmupMs > size.warmupMs;
-    if (played.tried.held || !isFirstEstimate || !wasTooShort) tries.push(played);
+    if (!played.tried.held && isFirstEstimate && wasTooShort) continue;
+    tries.push(played);
+    settings.onTried?.(played.tried);
   }
 }
 

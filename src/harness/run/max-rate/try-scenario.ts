@@ -26,6 +26,8 @@ const MAX_CHECKED_USERS = 64;
 export interface TrySize {
   /** Iterations per second of all searched loads together. */
   readonly rate: number;
+  /** The first part of the warm-up, in which the rate rises. */
+  readonly rampMs: number;
   readonly warmupMs: number;
   readonly measuredMs: number;
 }
@@ -103,15 +105,15 @@ export function isOnKnee({ selector }: Threshold): boolean {
 }
 
 function toConstantRate(load: ValidLoad, size: TrySize): ValidLoad {
-  const { rate, warmupMs, measuredMs } = size;
+  const { rate, rampMs, warmupMs, measuredMs } = size;
   const { users, ratePerSecond } = executorOf(load).demand(load);
   const maxVUs = chooseUsers(load, size);
   const ownArrivals = ratePerSecond === undefined ? {} : { arrivals: load['arrivals'], retries: load['retries'] };
   return withExecutor(load, rampingArrivalRate.kind, {
     startRate: RAMP_START_SHARE * rate,
     stages: [
-      { target: rate, durationMs: warmupMs },
-      { target: rate, durationMs: measuredMs },
+      { target: rate, durationMs: rampMs },
+      { target: rate, durationMs: warmupMs - rampMs + measuredMs },
     ],
     durationMs: warmupMs + measuredMs,
     timeUnitMs: 1_000,
@@ -127,8 +129,8 @@ function chooseUsers(load: ValidLoad, { rate, warmupMs }: TrySize): number {
   const needsOwnRows = Object.values(load.inputs?.data ?? {}).some(({ order, per }) => order === 'once' && per === 'user');
   if (needsOwnRows) return users;
   if (isChecked(load.workload)) return Math.max(users, Math.min(MAX_CHECKED_USERS, Math.ceil(rate)));
-  // The warm-up is longer than an iteration, so the second term has users for iterations with long pauses.
-  return Math.min(MAX_VIRTUAL_USERS, Math.max(users, usersForRate(rate), Math.ceil((rate * warmupMs) / 1_000)));
+  // The warm-up lasts about as long as an iteration, so the last term has users for iterations with long pauses.
+  return Math.min(MAX_VIRTUAL_USERS, Math.max(users, usersForRate(rate), Math.ceil((2 * rate * warmupMs) / 1_000)));
 }
 
 function chooseGenerators(scenario: ValidScenario, loads: ValidScenario['loads']): number {

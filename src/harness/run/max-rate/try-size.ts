@@ -8,8 +8,10 @@ const SHORT_MS = 4_000;
 const CONFIRM_MS = 10_000;
 /** A try at a low rate lasts until it has had this many iterations. */
 const MIN_ITERATIONS = 10;
-/** The warm-up and the measured time, in iterations' lengths. Iterations end at the rate of arrivals only after the first length. */
-const ITERATION_LENGTHS = { warmup: 1.5, measured: 2 };
+/** A try measures for at least this many times the length of an iteration. */
+const MIN_ITERATION_LENGTHS = 2;
+/** Iterations end at the full rate only one iteration's length after the ramp. A delay up to this long needs no more warm-up. */
+const NEGLIGIBLE_DELAY_MS = 400;
 
 export interface TryLengths {
   readonly minWarmupMs: number;
@@ -21,10 +23,11 @@ export interface TryLengths {
 export function sizeTry({ rate, isConfirmation }: Pick<PlannedTry, 'rate' | 'isConfirmation'>, lengths: TryLengths): TrySize {
   const { minWarmupMs, confirmMs = CONFIRM_MS, iterationMs } = lengths;
   const plannedMs = isConfirmation ? confirmMs : Math.min(SHORT_MS, confirmMs);
-  const neededMs = Math.max((1_000 * MIN_ITERATIONS) / rate, ITERATION_LENGTHS.measured * iterationMs);
+  const neededMs = Math.max((1_000 * MIN_ITERATIONS) / rate, MIN_ITERATION_LENGTHS * iterationMs);
   return {
     rate,
-    warmupMs: toWholeSeconds(Math.max(minWarmupMs, ITERATION_LENGTHS.warmup * iterationMs)),
+    rampMs: minWarmupMs,
+    warmupMs: toWholeSeconds(minWarmupMs + Math.max(0, iterationMs - NEGLIGIBLE_DELAY_MS)),
     measuredMs: toWholeSeconds(Math.max(plannedMs, neededMs)),
   };
 }

@@ -141,7 +141,7 @@ class Measurement {
     this.#recorder = new Recorder(
       phaseAt,
       scenario.recoveryMs,
-      [...listeners, this.#requestTimeline, ...watches.flatMap((watch) => watch.listeners ?? [])].filter(
+      [...listeners, options.listener, this.#requestTimeline, ...watches.flatMap((watch) => watch.listeners ?? [])].filter(
         (listener) => listener !== undefined,
       ),
       this.#times,

@@ -55,5 +55,6 @@ export function describeBreach(breach: RateBreach): string {
 
 export function describeResource({ kind, service, evidence }: LimitingResource): string {
   if ((kind === 'generator' || kind === 'busy-machine') && evidence !== undefined) return evidence;
+  if (kind === 'unknown' && evidence !== undefined) return `${RESOURCE_WORDS.unknown}, but ${evidence}`;
   return service === undefined ? RESOURCE_WORDS[kind] : `${RESOURCE_WORDS[kind]} of ${service}`;
 }

@@ -90,6 +90,10 @@ describe('the knee in words', () => {
       { outcome: 'below-first-step', knee: undefined, steps: [overloaded] },
       'below 1,500/s: no step held; begin with lower rates',
     ],
+    [
+      { outcome: 'machine-limited', steps: [{ ...overloaded, machine: 'other programs used half of the CPU' }] },
+      'at least 1,000/s: at higher rates other programs used half of the CPU',
+    ],
     [{ outcome: 'not-measured', knee: undefined, steps: [] }, 'unknown: no step was run to its end'],
   ])('%j', (more, words) => {
     expect(summaryWith({ saturation: { ...found, ...more } })).toContain(`    knee  ${words}`);
