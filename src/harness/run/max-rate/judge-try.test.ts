@@ -45,7 +45,16 @@ test.for<[string, Partial<ScenarioResult>, string | undefined]>([
   ['a broken lower limit on checks', { thresholds: [brokenThreshold('checks', 'rate>0.99')] }, 'threshold'],
   ['a threshold that only a higher rate can meet', { thresholds: [brokenThreshold('requests', 'rate>500')] }, undefined],
   ['a threshold on the calls of the survey', { thresholds: [brokenThreshold('calls', 'max<3')] }, undefined],
-  ['a threshold without samples', { thresholds: [brokenThreshold('response_time', 'max<5', { undecided: true })] }, undefined],
+  [
+    'a threshold without samples',
+    { thresholds: [brokenThreshold('response_time', 'max<5', { undecided: true, observed: undefined })] },
+    undefined,
+  ],
+  [
+    'a threshold that the lag of the generator broke',
+    { thresholds: [brokenThreshold('response_time', 'max<5', { undecided: true })] },
+    'threshold',
+  ],
   ['dropped arrivals', DROPPED, 'dropped'],
   [
     'a violation beside a broken threshold',

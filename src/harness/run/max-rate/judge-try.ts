@@ -3,6 +3,8 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { KEEPS_UP, MAX_ERRORS } from '../../load/generators/saturation.ts';
+import { holds } from '../../options/threshold-expression.ts';
+import { parseExpression } from '../../scenario/thresholds.ts';
 import { isAboutFailures } from '../../result/evidence.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { MaxRate, RateBreach, RateTry } from '../../result/parts/max-rate.ts';
@@ -57,7 +59,7 @@ function findBreach(result: ScenarioResult, plan: TryPlan): RateBreach | undefin
   const reasons = reasonsFor(result).filter(blamesSystem);
   if (reasons.some(({ kind }) => kind === 'violation')) return { kind: 'violation' };
   if (reasons.some(({ kind }) => kind === 'casualty')) return { kind: 'crash' };
-  const broken = result.thresholds.find((each) => !each.passed && each.undecided !== true && limitsRate(each));
+  const broken = result.thresholds.find((each) => (isBroken(each) || isBrokenByLag(each)) && limitsRate(each));
   if (broken !== undefined) {
     const { metric, threshold, observed } = broken;
     return { kind: 'threshold', metric, threshold, ...(observed !== undefined && { observed }) };
@@ -67,6 +69,17 @@ function findBreach(result: ScenarioResult, plan: TryPlan): RateBreach | undefin
   const judgesDrops = result.thresholds.some(({ metric }) => metricNameOf(metric) === 'dropped_iterations');
   if (result.totals.dropped > 0 && !judgesDrops) return { kind: 'dropped' };
   return undefined;
+}
+
+function isBroken({ passed, undecided }: ThresholdResult): boolean {
+  return !passed && undecided !== true;
+}
+
+/** Whether a threshold is undecided because it would have held without the generator's lag. The rate has not been shown to hold. */
+export function isBrokenByLag({ metric, threshold, observed, undecided, script }: ThresholdResult): boolean {
+  if (undecided !== true || observed === undefined || script !== undefined || metricNameOf(metric) !== 'response_time')
+    return false;
+  return !holds(observed, parseExpression(threshold, 'response_time'));
 }
 
 /** Whether a lower rate could make this threshold hold. The others are judged only at the rate that was found. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { MachineLimit } from '../../observe/resources/machine-meter.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findLimitingResource } from './limiting-resource.ts';
-import { failedTry, soundResult } from './testing/try-results.ts';
+import { brokenThreshold, failedTry, soundResult } from './testing/try-results.ts';
 
 const SCENARIO = { operationTimeoutMs: 10_000, warmupMs: 1_000, totalDurationMs: 5_000 };
 const BUSY: MachineLimit = { kind: 'busy-machine', evidence: 'other programs' };
@@ -34,6 +34,12 @@ test.for<[string, Partial<ScenarioResult>, MachineLimit | undefined, string]>([
   ['a finding that names no resource', finding('exception'), undefined, 'unknown'],
   ['a generator whose delay is most of the p99', { ...late(150), ...finding('lock') }, undefined, 'generator'],
   ['a generator whose delay is little of the p99', { ...late(20), ...finding('lock') }, undefined, 'lock'],
+  [
+    'a lag that broke the threshold',
+    { thresholds: [brokenThreshold('response_time', 'max<5', { undecided: true })] },
+    undefined,
+    'generator',
+  ],
   ['a busy machine and an unseen system', {}, BUSY, 'busy-machine'],
   [
     'a busy machine and a member that waits for a core',

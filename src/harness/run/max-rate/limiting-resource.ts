@@ -8,6 +8,7 @@ import type { MachineLimit } from '../../observe/resources/machine-meter.ts';
 import type { LimitingResource, RateTry } from '../../result/parts/max-rate.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { isBrokenByLag } from './judge-try.ts';
 
 /** The resource behind each kind of finding that has one. */
 const RESOURCES: Readonly<Record<string, LimitingResource['kind']>> = {
@@ -44,7 +45,8 @@ export function findLimitingResource(
   if (result.totals.ok === 0 && !isUnanswered(result.failures)) return found ?? { kind: 'unknown' };
   const { lag, generators = [] } = result.instrument;
   const period = { startMs: scenario.warmupMs, endMs: scenario.totalDurationMs, lagMs: lag.p99 ?? lag.p50 ?? 0 };
-  const trouble = findGeneratorTrouble({ ...period, slowMs: tried.p99 ?? tried.max }, generators, defaultLimits(scenario));
+  const delay = findGeneratorTrouble({ ...period, slowMs: tried.p99 ?? tried.max }, generators, defaultLimits(scenario));
+  const trouble = delay ?? (result.thresholds.some(isBrokenByLag) ? 'its lag broke the threshold' : undefined);
   const ofMachine = trouble !== undefined || mayHaveWaitedForCpu(result, period) ? machine : undefined;
   if (ofMachine?.kind === 'busy-machine') return ofMachine;
   if (trouble !== undefined) return { kind: 'generator', evidence: `the load generator could not keep up (${trouble})` };
@@ -55,7 +57,10 @@ export function findLimitingResource(
 }
 
 /** False only if the members were seen, and each needed little CPU or got it at once. A full machine has then cost them nothing. */
-function mayHaveWaitedForCpu({ memberResources = [] }: ScenarioResult, { startMs, endMs }: Pick<RatePeriod, 'startMs' | 'endMs'>): boolean {
+function mayHaveWaitedForCpu(
+  { memberResources = [] }: ScenarioResult,
+  { startMs, endMs }: Pick<RatePeriod, 'startMs' | 'endMs'>,
+): boolean {
   if (memberResources.length === 0) return true;
   const during = [{ fromMs: startMs, toMs: endMs }];
   return memberResources.some((member) => {

@@ -26,4 +26,3 @@ export interface TriedSystem<Played extends PlayedTry> {
   /** Replaces the system by a new one. Absent if the run does not own it. */
   readonly restart?: (() => Promise<void>) | undefined;
 }
-
