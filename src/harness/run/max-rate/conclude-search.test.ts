@@ -40,7 +40,7 @@ test('the result is that of the rate that held, and a higher try may name the re
 });
 
 test('without a finding, the throughput of an overload tells how many requests are served at once', () => {
-  expect(conclude('found', narrowed({}, {}, { achieved: 400 })).line).toBe(
+  expect(conclude('found', narrowed({}, {}, { achieved: 400, p50: 300 })).line).toBe(
     '384/s; at 416/s the system fell behind; limit: not known, but it serves about 8 at a time',
   );
 });

@@ -76,9 +76,12 @@ function chooseResource(tries: readonly RateTry[], failed: RateTry | undefined):
 
 /** By Little's law, a queueing system's throughput times its time without a queue is the number of iterations that it serves at once. */
 function describeConcurrency(tries: readonly RateTry[], above: readonly RateTry[]): LimitingResource {
-  const queued = above.find((each) => isSaturated(each) && each.errors + each.dropped === 0);
-  const idleMs = Math.min(...tries.flatMap(({ held, p50 }) => (held ? (p50 ?? []) : [])));
-  if (queued === undefined || idleMs === Infinity) return { kind: 'unknown' };
+  const held = tries.filter((each) => each.held);
+  const idleMs = Math.min(...held.flatMap(({ p50 }) => p50 ?? []));
+  const heldRate = Math.max(...held.map(({ rate }) => rate));
+  // A system that rejects its overload has no queue, and one that collapses no steady throughput.
+  const queued = above.find((each) => isSaturated(each) && each.achieved >= heldRate && (each.p50 ?? 0) >= 2 * idleMs);
+  if (queued === undefined) return { kind: 'unknown' };
   const atOnce = Math.max(1, Math.round((queued.achieved * idleMs) / 1_000));
   return { kind: 'unknown', evidence: `it serves about ${formatCount(atOnce)} at a time` };
 }

@@ -73,7 +73,6 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   const { link, isUnderWay } = context;
   const requests = asRequests(scenario);
   return [
-    ['max-rate', 'Highest rate', maxRatePart(scenario, context)],
     ['growth', 'Growth', growthPart(scenario.dataGrowth)],
     ['calls', 'Calls', callsPart(scenario)],
     ['background', 'Background work', ledgerPart(scenario, context)],
@@ -127,6 +126,9 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
     requestPart(scenario, isUnderWay ? undefined : new StatementTexts(anchorOf(number, 'statement'))),
   );
   const tableSections: Section[] = table === undefined ? [] : [['requests', nameRequestPart(scenario), table]];
+  // The answer of a search comes before the figures of its last try.
+  const search = card('max-rate', maxRatePart(scenario, context));
+  if (search !== undefined) tableSections.unshift(['max-rate', 'Highest rate', search]);
   const stops = [...tableSections, ...sections].map(([name, title]): Stop => [anchorOf(number, name), title]);
   // Look for the id in the HTML. Text from the run cannot match, because its quotation marks are escaped.
   const findings = findingsPart(scenario, number, (target) => cards.text.includes(` id="${target}"`));
@@ -142,7 +144,7 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
 ${!isAlone && stopList(stops)}
 ${blockParts(memberAlarms(scenario))}
 ${!isUnderWay && blockParts(scenarioAlarms(scenario))}
-${keyFigures(scenario)}
+${search}${keyFigures(scenario)}
 ${isTableFirst ? [table, lead] : [lead, table]}
 ${!isStoryFirst && card('story', story)}
 ${cards}</section>`;
