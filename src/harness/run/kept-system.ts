@@ -3,14 +3,12 @@
 import { mkdir } from 'node:fs/promises';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import type { ListenAddress } from '../observe/metrics/metrics-server.ts';
-import type { ObserverSettings } from './observers/observer.ts';
+import type { LaunchContext } from '../systems/system-kind.ts';
 import type { StartedSystem } from './started-system.ts';
 
-export type SystemStart = (
-  logFolder: string,
-  cleanup: AsyncDisposableStack,
-  settings: ObserverSettings,
-) => Promise<StartedSystem>;
+type TraceSettings = Pick<LaunchContext, 'tracing'>;
+
+export type SystemStart = (logFolder: string, cleanup: AsyncDisposableStack, settings: TraceSettings) => Promise<StartedSystem>;
 
 export class KeptSystem implements AsyncDisposable {
   readonly #logFolder: string;
@@ -34,7 +32,7 @@ export class KeptSystem implements AsyncDisposable {
   }
 
   /** Resolves with the running system, which `start` starts if there is none. */
-  async use(settings: ObserverSettings, start: SystemStart): Promise<StartedSystem> {
+  async use(settings: TraceSettings, start: SystemStart): Promise<StartedSystem> {
     await mkdir(this.#logFolder, { recursive: true });
     this.#started ??= await start(this.#logFolder, this.#cleanup, this.#watchReceivers(settings));
     return this.#started;
@@ -53,14 +51,12 @@ export class KeptSystem implements AsyncDisposable {
     return this.stop();
   }
 
-  #watchReceivers(settings: ObserverSettings): ObserverSettings {
+  #watchReceivers(settings: TraceSettings): TraceSettings {
     const { tracing } = settings;
     if (tracing?.receiver === undefined) return settings;
     this.#receivers.add(tracing.receiver);
-    const { receiverAt } = tracing;
-    if (receiverAt === undefined) return settings;
     const listenAt = async (host: string): Promise<string> => {
-      const url = await receiverAt(host);
+      const url = await tracing.receiverAt(host);
       this.#receivers.add(url);
       return url;
     };

@@ -11,10 +11,9 @@ async function search(model: SystemModel, firstRate = 10) {
   return { ...end, tries, system, rate: held?.rate ?? 0, failedRate: failed?.rate ?? Infinity };
 }
 
-function expectWithinTenPercent(found: { outcome: string; rate: number }, capacity: number): void {
-  expect(found.outcome).toBe('found');
-  expect(found.rate).toBeLessThanOrEqual(capacity);
-  expect(found.rate).toBeGreaterThanOrEqual(capacity / 1.1);
+/** Matches a search that has found a rate at most 10 % below the capacity. */
+function withinTenPercentOf(capacity: number): object {
+  return { outcome: 'found', rate: expect.toSatisfy((rate: number) => rate <= capacity && rate >= capacity / 1.1) as number };
 }
 
 /** Limits from 2 to some 100,000 a second, in steps that share no factor with those of the search. */
@@ -24,7 +23,7 @@ describe('a steady system', () => {
   test('gets its limit within 10 %, confirmed by the last try, below a rate that failed twice', async () => {
     for (const capacity of CAPACITIES) {
       const found = await search({ capacity: () => capacity });
-      expectWithinTenPercent(found, capacity);
+      expect(found).toMatchObject(withinTenPercentOf(capacity));
       expect(found.tries.at(-1)).toMatchObject({ rate: found.rate, isConfirmation: true, held: true, durationMs: 10_000 });
       expect(found.tries.filter(({ rate }) => rate === found.failedRate)).toHaveLength(2);
     }
@@ -41,12 +40,12 @@ describe('a steady system', () => {
   });
 
   test('is found from a first rate far above its limit', async () => {
-    expectWithinTenPercent(await search({ capacity: () => 50 }, 5_000), 50);
+    expect(await search({ capacity: () => 50 }, 5_000)).toMatchObject(withinTenPercentOf(50));
   });
 
   test('with long iterations gets tries that outlast them, and its first try does not count', async () => {
     const found = await search({ capacity: () => 100, iterationMs: 8_000 });
-    expectWithinTenPercent(found, 100);
+    expect(found).toMatchObject(withinTenPercentOf(100));
     expect(found.tries[0]).toMatchObject({ rate: 10, held: true, durationMs: 16_000 });
   });
 });
@@ -58,12 +57,14 @@ describe('chance', () => {
         const found = await search({
           capacity: ({ rate }, { orders }) => (orders.length === unlucky ? Math.min(400, share * rate) : 400),
         });
-        expectWithinTenPercent(found, 400);
+        expect(found).toMatchObject(withinTenPercentOf(400));
       }
   });
 
   test('that lets a short try hold is caught by the confirmation', async () => {
-    expectWithinTenPercent(await search({ capacity: ({ purpose }) => (purpose === 'confirmation' ? 250 : 400) }), 250);
+    expect(await search({ capacity: ({ purpose }) => (purpose === 'confirmation' ? 250 : 400) })).toMatchObject(
+      withinTenPercentOf(250),
+    );
   });
 
   test('that never lets the tries agree ends the search', async () => {
@@ -78,7 +79,9 @@ describe('chance', () => {
 describe('a system that collapses', () => {
   test.each([3_000, 8_000, 25_000])('for %i ms gets its healthy limit', async (forMs) => {
     for (const capacity of CAPACITIES.filter((each) => each > 12))
-      expectWithinTenPercent(await search({ capacity: () => capacity, collapse: { share: 0.1, forMs } }), capacity);
+      expect(await search({ capacity: () => capacity, collapse: { share: 0.1, forMs } })).toMatchObject(
+        withinTenPercentOf(capacity),
+      );
   });
 
   test('for good ends the search, with the rate that it has held', async () => {
@@ -88,7 +91,7 @@ describe('a system that collapses', () => {
 
   test('for good is restarted, if the run owns it', async () => {
     const found = await search({ capacity: () => 400, collapse: { share: 0, forMs: Infinity }, isOwned: true });
-    expectWithinTenPercent(found, 400);
+    expect(found).toMatchObject(withinTenPercentOf(400));
     expect(found.system.restarts).toBeGreaterThan(0);
   });
 });
