@@ -65,7 +65,7 @@ const KEPT_FIELDS: Listing = {
     'address endpoint explanationFile file files folder historyFiles log metricsFile outside page readFrom runs sentTo survey unread url',
   'the machine and the commits': `architecture base branch commit cpuModel governor harnessVersion head host hostname kernel
     machineName nodeVersion platform ref valgrind`,
-  "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
+  "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label machine notCounted phase promised protocol
     protocols recoveryUnknown remedy runtime startedAt strongest summary symptoms through topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
   'hidden before the text was cut or quoted':
