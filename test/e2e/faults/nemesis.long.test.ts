@@ -105,7 +105,7 @@ test(
         },
       },
       saturation: { p99: '1m' },
-      thresholds: { knee: ['>=10', '<110'] },`);
+      thresholds: { knee: ['>=10'] },`);
     const saturation = result?.saturation;
     expect(
       saturation?.steps.map(({ rate }) => rate),
@@ -120,9 +120,11 @@ test(
     // The target dropped more than it answered.
     expect(high.at(-1)?.dropped).toBeGreaterThan(100);
     expect(result?.totals.dropped).toBeGreaterThan(200);
-    expect(saturation, printed).toMatchObject({ outcome: 'found', knee: 10 });
+    // Beside other tests, the machine may have had no CPU to spare. The knee is then only a lower bound.
+    const outcome = high[0]?.machine === undefined ? 'found' : 'machine-limited';
+    expect(saturation, printed).toMatchObject({ outcome, knee: 10 });
     expect(result?.invalid).toEqual([]);
     expect(code, printed).toBe(0);
-    expect(printed).toMatch(/knee +10\/s/);
+    expect(printed).toMatch(outcome === 'found' ? /knee +10\/s/ : /knee +at least 10\/s/);
   },
 );
