@@ -32,6 +32,14 @@ test('the seed 2006345 is undecided, because its load is too high even without a
   });
 });
 
+test(
+  'the seed 2004422 blames the stop of a worker for repeated work, but not for a load that is too high',
+  { tags: 'nightly' },
+  async () => {
+    expect(await playVirtual(drawTrial(2_004_422))).toMatchObject({ exitCode: 99, weaknesses: ['repeated-work'] });
+  },
+);
+
 afterAll(() => {
   if (newRecord !== undefined) writeFileSync(RECORD, `${newRecord.join('\n')}\n`);
 });

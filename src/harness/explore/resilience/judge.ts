@@ -8,6 +8,7 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Detection, LongerRun, Scope, Suspicion, WeaknessDetector } from './detector.ts';
 import { WEAKNESS_DETECTORS } from './detectors/registry.ts';
 import { machineState, whyIncomplete, whyInvalid, whyNoWitness, whyTooShort, whyUnfinished } from './doubts.ts';
+import { whySlowAnyway } from './earlier-slowdown.ts';
 import type { RowEvidence } from './evidence.ts';
 
 export interface Detected extends Detection {
@@ -76,7 +77,9 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
     };
   // `whyInvalid` has reported every reason of the kind 'invalid' that is not about a proof.
   const isExcused = ({ kind }: Reason): boolean => excused.has('unproven') && (kind === 'invalid' || kind === 'unproven-fault');
-  const doubts = unnamedReasons(evidence, detected).filter((reason) => !blamesSystem(reason) && !isExcused(reason));
+  const unnamed = unnamedReasons(evidence, detected);
+  const slowAnyway = unnamed.map((reason) => whySlowAnyway(reason, evidence)).find((why) => why !== undefined);
+  const doubts = unnamed.filter((reason) => !blamesSystem(reason) && !isExcused(reason));
   if (doubts.some(({ kind }) => kind === 'recovery-unknown')) needs.push('watchesLonger');
   const [doubt] = doubts.map((reason) =>
     reason.kind === 'recovery-unknown' && evidence.mayRecoverLater
@@ -88,6 +91,7 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
     (excused.has('too-short') ? undefined : whyTooShort(evidence)) ??
     (certain.length > 0 ? undefined : whyIncomplete(evidence)) ??
     doubt ??
+    slowAnyway ??
     (isClean ? (whyUnfinished(evidence) ?? whyNoWitness(evidence)) : undefined);
   return { evidence, detected, needs, problem };
 }

@@ -5,6 +5,7 @@ import { describeReason } from '../../../report/text/verdict/reason-sentences.ts
 import type { Reason } from '../../../result/parts/reasons.ts';
 import { blamesSystem } from '../../../verdict/blame.ts';
 import type { Detection, WeaknessDetector } from '../detector.ts';
+import { whySlowAnyway } from '../earlier-slowdown.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 
 export const failsVerdict: WeaknessDetector = {
@@ -12,7 +13,10 @@ export const failsVerdict: WeaknessDetector = {
   harm: 'failed-requests',
   remedy: 'The page of the run has the details. docs/reference/verdict.md explains the rule.',
   watchesAfterwards: true,
-  detect: (evidence, unnamed) => unnamed.filter(blamesSystem).map((reason) => asWeakness(reason, evidence)),
+  detect: (evidence, unnamed) =>
+    unnamed
+      .filter((reason) => blamesSystem(reason) && whySlowAnyway(reason, evidence) === undefined)
+      .map((reason) => asWeakness(reason, evidence)),
 };
 
 function asWeakness(reason: Reason, { row, result, operations, assertions }: RowEvidence): Detection {
