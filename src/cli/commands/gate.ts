@@ -92,7 +92,7 @@ regressions, it adds work, allocations or occasional slow calls to half of the b
 of ten built-in benchmarks instead, in checkouts that differ in paths, comments and unrelated code. It adds 1% of work in every sixth
 comparison, which the gate should detect.
 
-Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
+Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 95 when HEAD gave wrong results; 96 when it is undecided whether something is slower by more
 than 20%, or a route or dependency is undecided; 1 when something cannot be measured; 105 interrupted.
 
 Examples:

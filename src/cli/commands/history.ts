@@ -64,7 +64,7 @@ The command finds the commits at which a metric changed with the E-divisive algo
 for at most 1 % of the metrics that only have noise. Detecting a change takes 10 results, of which 3 come after the change.
 
 Only --since makes the command fail for a regression. It fails if a time, rate or size got more than 10 % worse, if a benchmark's
-deterministic count rose, or if a route has far more failures, queries or calls. A metric with fewer than 10 results passes.
+deterministic count rose, or if a route has far more failures, queries or calls. With fewer than 10 results, only a lasting step of ten times fails.
 If a metric has enough results, but its recent runs failed or are missing, the exit code is 96.
 
 If you name FILEs, the command reads only those. They can be Windtunnel's results, or files of other benchmark runners in any format that gate --command reads. Such a file has the date that it
