@@ -53,6 +53,7 @@ export interface RunEvidence extends Limits {
     | 'fronts'
     | 'hasTraffic'
     | 'hasUnreadTraffic'
+    | 'operations'
     | 'servicesOf'
     | 'dropsPackets'
     | 'effects'
