@@ -18,10 +18,10 @@ import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { gateProgress } from '../gate/gate-progress.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
 import { loadSubjects } from '../gate/load-subjects.ts';
-import { hasScenario, readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
+import { readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
 import { printCoverage } from '../../harness/inputs/load-inputs.ts';
-import { parseMinChange } from '../gate/min-change.ts';
+import { readMinChange } from '../gate/min-change.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
@@ -126,14 +126,10 @@ Examples:
       );
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
-    const { minChange, minChangeMs } = parseMinChange(text(invocation, 'min-change'));
     const growth = readGrowth(invocation);
     const shard = shardOf(invocation);
     const inputs = await readGateInputs(invocation, 'gate starts the system of each commit');
-    if (minChangeMs !== undefined && !hasScenario(inputs))
-      throw new UsageError(
-        'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
-      );
+    const { minChange, minChangeMs } = readMinChange(text(invocation, 'min-change'), inputs);
     const subjects = subjectsOf(invocation, inputs);
     using cleanupProgress = createCleanupProgress({ stream: process.stderr, clock: systemClock, colour: false });
     await using loaded = await loadSubjects(invocation, inputs, growth);

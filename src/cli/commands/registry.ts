@@ -27,6 +27,7 @@ export const COMMANDS: readonly Entry[] = [
   ]),
   ...everyday('Compare commits', [
     listed('gate', '[SYSTEM] --base REF', 'Measure two commits side by side, and say whether anything got slower', async () => (await import('./gate.ts')).gate),
+    listed('bisect', 'GOOD..BAD [SYSTEM]', 'Find the commit that made a benchmark or a service slower', async () => (await import('./bisect.ts')).bisect),
     listed('micro', '[PATTERN]', 'Run microbenchmarks', async () => (await import('./micro.ts')).micro),
     listed('compare', 'BASE HEAD [HEAD...]', 'Compare two recorded results', async () => (await import('./compare.ts')).compare),
     listed('history', '[FILE...]', 'Show how results moved over time, and where they seem to have changed', async () => (await import('./history.ts')).history),

@@ -1,9 +1,21 @@
 // Parses --min-change.
 
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
+import type { Inputs } from '../../harness/inputs/inputs.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
+import { hasScenario } from './read-subjects.ts';
+
+/** Like `parseMinChange`, and refuses a duration where no request has one. @throws UsageError */
+export function readMinChange(value: string | undefined, inputs: Inputs): Pick<GateOptions, 'minChange' | 'minChangeMs'> {
+  const parsed = parseMinChange(value);
+  if (parsed.minChangeMs !== undefined && !hasScenario(inputs))
+    throw new UsageError(
+      'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
+    );
+  return parsed;
+}
 
 /** Reads a share, a duration, or both with a comma between them. @throws UsageError */
 export function parseMinChange(value: string | undefined): Pick<GateOptions, 'minChange' | 'minChangeMs'> {

@@ -2,7 +2,8 @@
 
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
-import type { Trees } from './trees/trees.ts';
+import type { AffectedOptions } from './trees/affected.ts';
+import type { Tree, Trees } from './trees/trees.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 import type { GrowthOptions } from '../run/growth-pass.ts';
@@ -13,7 +14,30 @@ export interface FailingRequest {
   readonly reason: string;
 }
 
-export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onProgress'> {
+/** Makes a gate one of the many comparisons of a bisection. Such a gate accepts no slowdown. */
+export interface GateSearch extends Pick<PlayOptions, 'isEnough'> {
+  /** A probe only plays rounds. To judge, the gate also makes trial runs, and to explain, it also looks for causes. */
+  readonly purpose: 'probe' | 'judge' | 'explain';
+  /** Absent while the two ends are compared. */
+  readonly figure?: SearchedFigure;
+  /** A folder that keeps installed packages for the other comparisons. */
+  readonly installs: string;
+  /** Changes the tree of a commit, before anything is installed. */
+  readonly editTree: (tree: Tree) => Promise<void>;
+}
+
+export interface SearchedFigure {
+  /** The id of its row. */
+  readonly id: string;
+  /** The only microbenchmark to measure. */
+  readonly benchmark?: string;
+  /** False for a count of a benchmark, which then gets no rounds. */
+  readonly isTimed: boolean;
+  /** Whether the rounds alone give the figure, so that nothing is counted or confirmed after them. */
+  readonly isFromRounds: boolean;
+}
+
+export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onProgress'>, Pick<AffectedOptions, 'onUse'> {
   /** How long the gate may measure. Default: `budgetFor`. */
   readonly budgetMs: number | undefined;
   /** Text that 'suite/name' of a benchmark must contain; undefined selects all. */
@@ -73,6 +97,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly all?: boolean | undefined;
   /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;
+  readonly search?: GateSearch;
   readonly command: readonly string[];
   readonly virtualMachine?: VirtualMachine;
   /** Receives notes for the user. */

@@ -24,7 +24,7 @@ import { readThresholds } from './lists/thresholds.ts';
 import type { GateOutcome, PreparedGate } from './prepared-gate.ts';
 import { pinnableCores } from './subjects/cores.ts';
 import { subjectsOf } from '../compare/rounds/judge-series.ts';
-import { playRounds, RERUN_SHARE } from '../compare/rounds/play-rounds.ts';
+import { playRounds, RERUN_SHARE, type Series } from '../compare/rounds/play-rounds.ts';
 import { isPrimary } from '../compare/rounds/round-needs.ts';
 import { BenchmarkProcessError } from './subjects/benchmarks/benchmark-process.ts';
 import { listBenchmarkSubjects } from './subjects/benchmarks/benchmark-subjects.ts';
@@ -117,7 +117,7 @@ function describeHeading({ clock, signal, command, startedWallMs }: StartedGate,
 }
 
 async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
-  const { clock, onProgress, startMs } = options;
+  const { clock, onProgress, startMs, search } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
   const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
@@ -125,14 +125,20 @@ async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableSta
   const folder = await makeGateFolder(cleanup);
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const hasOthers = options.scenarios.length + (options.commands?.length ?? 0) > 0;
-  const beforeInstall = async (checkedOut: Trees) => (hasOthers ? undefined : requireBenchmarkFiles(checkedOut, options));
+  const beforeInstall = async (checkedOut: Trees): Promise<void> => {
+    for (const tree of [checkedOut.base, checkedOut.head]) await search?.editTree(tree);
+    if (!hasOthers) await requireBenchmarkFiles(checkedOut, options);
+  };
   const excusesBase = async (checkedOut: Trees) =>
     mayLackBase(await selectEntries(entries, options.acceptedPath, checkedOut, clock));
-  const trees = await prepareTrees({ ...options, folder, onStep, beforeInstall, excusesBase }, cleanup);
+  const trees = await prepareTrees(
+    { ...options, folder, onStep, beforeInstall, excusesBase, installs: search?.installs },
+    cleanup,
+  );
   const { acceptances, gaps, lapsed, warnings } = await selectEntries(entries, options.acceptedPath, trees, clock);
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
   const cores = pinnableCores();
-  const lists = { acceptances, thresholds };
+  const lists = { acceptances: search === undefined ? acceptances : [], thresholds };
   const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, warnings, environment };
   let systems: AsyncDisposableStack | undefined;
   const judge = async (): Promise<GateOutcome> => {
@@ -165,7 +171,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   const planned = groups
     .flatMap(({ experiments }) => experiments)
     .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
-  const measured = await measure(groups, rules, budgetMs - spentMs, context);
+  const { series, ...measured } = await measure(groups, rules, budgetMs - spentMs, context);
   const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
   const result: MeasuredGate = {
     ...describeHeading(prepared, environment),
@@ -194,7 +200,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
     .flatMap(({ experiments }) => experiments)
     .flatMap((each) => [each.id, ...each.metrics.map(({ id }) => id)]);
   const inUse = { thresholds: lists.thresholds, measured: metrics };
-  return { gate: concludeGate(result, { ...rules, ...inUse, planned, answers, isUnpaired }), profiles };
+  return { gate: concludeGate(result, { ...rules, ...inUse, planned, answers, isUnpaired }), profiles, series };
 }
 
 /** @throws BenchmarkProcessError if there is nothing to measure */
@@ -214,32 +220,38 @@ async function measure(
   rules: Required<GateRules>,
   budgetMs: number,
   context: GateContext,
-): Promise<Pick<Gate, 'subjects' | 'counts'>> {
-  const { clock, signal } = context;
+): Promise<Pick<Gate, 'subjects' | 'counts'> & { readonly series: readonly Series[] }> {
+  const { clock, signal, search } = context;
+  const figure = search?.figure;
   const endMs = clock.now() + budgetMs;
   let counted: GateRow[] = [];
   for (const group of groups) counted.push(...((await group.count?.(endMs - clock.now())) ?? []));
   const timed = groups.flatMap(({ experiments }) => experiments).filter((each) => !counted.some(({ id }) => id === each.id));
-  const series = await playRounds(timed, {
+  const isWanted = (id: string): boolean => figure === undefined || id === figure.id;
+  const series = await playRounds(figure?.isTimed === false ? [] : timed, {
     ...context,
     budgetMs: endMs - clock.now(),
-    findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules),
-    isDecided: (soFar) => !measuresAll(context) && hasRegression(subjectsOf(soFar, 'the budget'), rules),
+    findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules).filter(isWanted),
+    isEnough: search?.isEnough,
+    isDecided: (soFar) => search === undefined && !measuresAll(context) && hasRegression(subjectsOf(soFar, 'the budget'), rules),
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
-  if (!signal.aborted && !hasFailed([...counted, ...judged], rules))
+  const needsOnlyRounds = figure?.isFromRounds === true;
+  if (!signal.aborted && !needsOnlyRounds && !hasFailed([...counted, ...judged], rules))
     for (const group of groups) counted = [...((await group.countRest?.(counted, endMs - clock.now())) ?? counted)];
   let subjects: readonly GateRow[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
-  for (const group of groups)
+  for (const group of needsOnlyRounds ? [] : groups)
     subjects = subjects.concat(((await group.confirm?.(subjects)) ?? []).map((each) => accept(each, rules.acceptances)));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
   const keepVerdict = (error: unknown): undefined => {
     context.onNote?.(`An error ended the search for causes: ${errorMessage(error)}`);
   };
-  for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects).catch(keepVerdict)) ?? subjects;
-  const fields = { subjects: [...subjects], counts: [] };
+  const explains = search === undefined || search.purpose === 'explain';
+  for (const group of explains ? groups.toReversed() : [])
+    subjects = (await group.explain?.(subjects).catch(keepVerdict)) ?? subjects;
+  const fields = { subjects: [...subjects], counts: [], series };
   for (const group of groups) Object.assign(fields, group.describe?.(timed));
   return fields;
 }

@@ -71,6 +71,8 @@ export interface PlayOptions {
   readonly findOpen?: (series: readonly Series[]) => readonly string[];
   /** Whether a regression fails the gate, whatever further rounds would show. Default: never. */
   readonly isDecided?: (series: readonly Series[]) => boolean;
+  /** Asked after each round. If it returns true, no experiment gets another round. Default: never. */
+  readonly isEnough?: ((series: readonly Series[]) => boolean) | undefined;
 }
 
 export interface Series {
@@ -122,6 +124,7 @@ class RoundKeeper {
   readonly #startMs: number;
   #begun = 0;
   #isDecided = false;
+  #isEnough = false;
   /** Whether the end of the budget has cut a round short. */
   #hasRunOut = false;
 
@@ -253,6 +256,7 @@ class RoundKeeper {
         const elapsedMs = this.#elapsedMs();
         this.#options.onProgress({ step, elapsedMs, remainingMs: Math.max(0, budgetMs - elapsedMs) });
         await this.#round(entry, which, lane);
+        this.#isEnough ||= this.#options.isEnough?.(this.series()) === true;
       };
       const together = lanes > 1 ? narrow : [];
       await inLanes(together, lanes, play);
@@ -262,6 +266,7 @@ class RoundKeeper {
 
   #isOver(which: RoundKind): boolean {
     const { budgetMs, signal } = this.#options;
+    if (this.#isEnough) return true;
     const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
     return (
       signal.aborted || this.#elapsedMs() > budgetMs || this.#hasRunOut || (isLate && which === 'first' && this.#mayNeedRerun())

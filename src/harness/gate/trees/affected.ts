@@ -34,6 +34,8 @@ export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> 
   readonly onNote?: ((note: string) => void) | undefined;
   /** Receives the changed source files if no benchmark is affected. None of them was read. */
   readonly onUnread?: (files: readonly string[]) => void;
+  /** Receives the changed files that the trial runs of a benchmark's file have used. */
+  readonly onUse?: ((benchmark: CommonBenchmark, paths: readonly string[]) => void) | undefined;
 }
 
 /** A run may build files that a later run reads. If the trees still get new differences after this many passes, all is affected. */
@@ -162,7 +164,11 @@ const NO_SOURCE =
   /(^|\/)(node_modules|\.git|\.github|\.gitignore|\.gitattributes|LICEN[CS]E)(\/|$)|\.(md|rst|adoc|png|jpe?g|gif|svg)$/i;
 
 function isSourceFile({ path, base, head }: ChangedPath): boolean {
-  return [base, head].some((stats) => stats?.isDirectory() === false) && !NO_SOURCE.test(path);
+  return [base, head].some((stats) => stats?.isDirectory() === false) && isSourcePath(path);
+}
+
+export function isSourcePath(path: string): boolean {
+  return !NO_SOURCE.test(path);
 }
 
 /** Like `unaffectedIn`, within the time that is left. @throws the signal's reason */
@@ -210,12 +216,15 @@ async function unaffectedIn(
   }
   // Modules are parsed only now, because reading them would look like a use by a run that is still going on.
   const sides = trials.map((trial) => interpret(trial, findings));
+  const usedFiles = trials.flatMap(({ used }) => used).filter(({ base, head }) => (head ?? base)?.isDirectory() === false);
+  const usedPaths = [...new Set(usedFiles.map(({ path }) => path))];
   const causes = new Set<string>();
   const unaffected = benchmarks.filter((benchmark) => {
     const ofSides = sides.flatMap(({ byKey }) => byKey.get(findKey('head', benchmark)) ?? []);
     const [base, head] = ofSides;
     if (base === undefined || head === undefined) return false;
     if (base.callMs > 0 && head.callMs > 0) findings.ratios.set(benchmark.id, head.callMs / base.callMs);
+    options.onUse?.(benchmark, usedPaths);
     findings.unseen.set(benchmark.id, [...base.unseen, ...head.unseen]);
     // A later entry replaces an earlier one, so the higher rate of the two sides stays.
     const reached = new Map(ofSides.flatMap(({ changes }) => [...changes]).sort(([, one], [, other]) => one - other));

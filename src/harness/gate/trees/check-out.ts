@@ -20,7 +20,7 @@ export interface CheckOut {
 const GIT = ['-c', 'core.hooksPath=/dev/null', '-c', 'advice.detachedHead=false'];
 
 /** Pathspec that excludes the result folders of runs and gates. */
-const RESULTS = ':(exclude,glob)**/????????T??????Z-*/**';
+export const RESULTS = ':(exclude,glob)**/????????T??????Z-*/**';
 
 /**
  * Checks out the tree, and resolves with whether it has uncommitted changes. `cleanup` removes it.

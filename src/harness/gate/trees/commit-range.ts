@@ -59,7 +59,7 @@ export async function resolveRange(checkout: string, refs: RangeRefs, clock: Clo
     throw new TreeError(
       `${refs.from} is not an ancestor of ${refs.to}. To begin at their last common commit, write ${shared.slice(0, 12)}..${refs.to}`,
     );
-  const commits = await listCommits(root, [`${from}..${to}`]);
+  const commits = await listCommitsBetween(root, from, to);
   // Git shows the commits at the edge of a shallow clone without parents.
   if (isShallow && commits.some(({ parents }) => parents.length === 0)) throw shallowError;
   return { root, from: await readCommit(root, from), to: await readCommit(root, to), commits };
@@ -81,6 +81,11 @@ export function mainLine({ from, to, commits }: Omit<CommitRange, 'root'>): Rang
     commit = parent === undefined ? undefined : descendants.get(parent);
   }
   return line.reverse();
+}
+
+/** Lists the commits that `to` has and `from` lacks, parents first. @throws TreeError */
+export function listCommitsBetween(root: string, from: string, to: string): Promise<RangeCommit[]> {
+  return listCommits(root, [`${from}..${to}`]);
 }
 
 /** @throws TreeError */

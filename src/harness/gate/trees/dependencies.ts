@@ -3,7 +3,7 @@
 
 import { existsSync, lstatSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
-import { delimiter, dirname, join, matchesGlob, relative, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, matchesGlob, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isWithin } from '../../../runtime/real-path.ts';
 import { findProgram } from '../../systems/members/find-program.ts';
@@ -67,6 +67,11 @@ export interface DependencyOptions {
   readonly project: string;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
+  /**
+   * A temporary folder that keeps the installs for the many gates of one command, also those without a lock file. Default: the
+   * repository keeps those with a lock file.
+   */
+  readonly installs?: string | undefined;
   /** Whether an install that has just failed is tried again without install scripts. Default false. */
   readonly mayLeaveOutScripts?: () => boolean;
 }
@@ -157,17 +162,22 @@ interface FoundInstall {
 }
 
 async function findInstall(place: string, declared: readonly Declared[], options: DependencyOptions): Promise<FoundInstall> {
-  const { tree, checkout, signal } = options;
+  const { tree, checkout, signal, installs } = options;
   const folder = join(tree, place);
   const installed = join(checkout, place);
   const manifests = declared.map((each) => each.place);
   const { manager, isLocked } = await managerOf(folder);
-  if (!isLocked) return {};
-  if ((await hasSameInputs(folder, installed, declared)) && (await manager.hasInstalled?.(installed, manifests)) === true)
+  if (!isLocked && installs === undefined) return {};
+  if (
+    isLocked &&
+    (await hasSameInputs(folder, installed, declared)) &&
+    (await manager.hasInstalled?.(installed, manifests)) === true
+  )
     return { source: installed };
   const inputs = await reusableInputs(folder, declared);
   if (inputs === undefined) return {};
-  const kept = await keptInstallPath(checkout, [manager.name, place, inputs], signal);
+  const lasting = await keptInstallPath(checkout, [manager.name, place, inputs], signal);
+  const kept = installs === undefined || existsSync(lasting) ? lasting : join(installs, 'installs', basename(lasting));
   return { kept, source: (await useKeptInstall(kept)) ? kept : undefined };
 }
 
@@ -293,7 +303,7 @@ async function readWithoutOwnVersion(folder: string, file: string): Promise<unkn
 }
 
 /** Whether a package has an install script. Scripts that only install git hooks are ignored, as the tree gets no commits. */
-function hasInstallScript({ manifest }: Declared): boolean {
+export function hasInstallScript({ manifest }: Pick<Declared, 'manifest'>): boolean {
   const { gateSkipsInstallScripts } = (manifest['windtunnel'] ?? {}) as Manifest;
   if (gateSkipsInstallScripts === true) return false;
   const scripts = (manifest['scripts'] ?? {}) as Readonly<Record<string, string>>;

@@ -36,7 +36,7 @@ export interface Tree {
   readonly dirty: boolean;
 }
 
-export interface TreeOptions extends Measured {
+export interface TreeOptions extends Measured, Pick<DependencyOptions, 'installs'> {
   readonly checkout: string;
   readonly base: string;
   /** The commit to judge. Undefined means the working tree, with uncommitted changes. */
@@ -101,7 +101,14 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const isBaseExcused = canLackBase && (await options.excusesBase?.(trees)) === true;
   const { baseFailure: pythonFailure, ...isolation } = await isolate(trees, options, isBaseExcused);
   if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];
-  const packagesOf = ({ folder: tree }: Tree): DependencyOptions => ({ tree, checkout: root, project, signal, onStep });
+  const packagesOf = ({ folder: tree }: Tree): DependencyOptions => ({
+    tree,
+    checkout: root,
+    project,
+    signal,
+    onStep,
+    installs: options.installs,
+  });
   const installs =
     (await needsNodePackages(options, trees)) &&
     !(onlyReadsPackages(options) && (await shareDependencies([trees.base, trees.head].map(packagesOf))));

@@ -228,7 +228,7 @@ const skippedRow = rowName
   .describe('A benchmark that was not measured, because it uses no file that differs');
 export type SkippedRow = z.infer<typeof skippedRow>;
 
-export const gateRow = z.discriminatedUnion('type', [
+export const measuredGateRow = z.discriminatedUnion('type', [
   timedRow,
   instructionsRow,
   sizedRow,
@@ -238,9 +238,9 @@ export const gateRow = z.discriminatedUnion('type', [
   limitRow,
   planRow,
   growthRow,
-  unmeasuredRow,
-  skippedRow,
 ]);
+
+export const gateRow = z.discriminatedUnion('type', [...measuredGateRow.options, unmeasuredRow, skippedRow]);
 export type GateRow = z.infer<typeof gateRow>;
 export type JudgedRow = Exclude<GateRow, SkippedRow>;
 export type MeasuredRow = Exclude<JudgedRow, UnmeasuredRow>;

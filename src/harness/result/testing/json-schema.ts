@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { CHECKED_HISTORY_VERSION, checkedHistorySchema } from '../documents/checked-history.ts';
 import { COMPARISON_VERSION, comparisonSchema } from '../documents/comparison.ts';
+import { BISECT_VERSION, bisectSchema } from '../documents/bisect.ts';
 import { GATE_VERSION, gateSchema } from '../documents/gate.ts';
 import { HUNT_VERSION, huntSchema } from '../documents/hunt.ts';
 import { RESILIENCE_VERSION, resilienceSchema } from '../documents/resilience.ts';
@@ -38,6 +39,11 @@ export const PUBLISHED: Readonly<Record<string, Published>> = {
     schema: gateSchema,
     title: `Windtunnel gate, schema version ${GATE_VERSION}`,
     description: 'Two commits measured side by side: gate.json, and what windtunnel gate --format json prints.',
+  },
+  'bisect.schema.json': {
+    schema: bisectSchema,
+    title: `Windtunnel bisect, schema version ${BISECT_VERSION}`,
+    description: 'The commit that made a figure worse: what windtunnel bisect --json prints.',
   },
   'hunt.schema.json': {
     schema: huntSchema,

@@ -42,7 +42,7 @@ export async function listBenchmarkSubjects(context: GateContext, lists: GateLis
   context.onStep('listing the benchmarks of both commits');
   const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
   if (context.timed !== undefined) checkTimed(context.timed, list);
-  const isOurs = (id: string) => isInShard(id, shard);
+  const isOurs = (id: string) => isInShard(id, shard) && id === (context.search?.figure?.benchmark ?? id);
   const ours = list.both.filter(({ id }) => isOurs(id));
   return {
     added: list.added.filter(isOurs),
@@ -82,9 +82,12 @@ async function prepareBenchmarks(
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const isBrief = context.timed?.includes(AUTO) === true;
   const limitMs = context.budgetMs && TRIAL_SHARE * context.budgetMs;
-  const effects = measuresAll(context)
-    ? UNKNOWN_EFFECTS
-    : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
+  // A trial run takes as long as the few rounds of a probe. It would also hide the counts of a benchmark that is not affected.
+  const skipsTrials = context.search?.purpose === 'probe' || context.search?.figure?.isTimed === false;
+  const effects =
+    measuresAll(context) || skipsTrials
+      ? UNKNOWN_EFFECTS
+      : await findEffects(candidates, { ...context, isBrief, limitMs, onUnread });
   const { unaffected } = effects;
   const affected = candidates.filter((each) => !unaffected.includes(each));
   const fails = (subject: GateRow): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });

@@ -107,7 +107,7 @@ export function makeLabeller(subjects: readonly NamedSubject[], scenarios?: read
 }
 
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
-function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { readonly name: string }[] = []) {
+export function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { readonly name: string }[] = []) {
   const isAlone = new Set([...subjects.map(({ experiment }) => experiment), ...scenarios.map(({ name }) => name)]).size === 1;
   const byPart = Map.groupBy(subjects, ({ experiment, part }) => `${experiment} ${part}`);
   return ({ kind, experiment, load, part, figure }: NamedSubject): Pick<Change, 'name' | 'figure'> => {

@@ -1,0 +1,49 @@
+// Decides after as few rounds as possible whether a rise lies above or below a limit.
+//
+// This is Wald's sequential probability ratio test of "no rise" against "twice the limit" (A. Wald, "Sequential Analysis",
+// chapter 7). A wrong outcome costs time and never names a commit, so the test is far less strict than the gate's rule.
+
+import { medianOf } from '../../../runtime/median.ts';
+import { sum } from '../../../runtime/sum.ts';
+
+/** ln of the odds at which the test ends: 1,000 to 1. */
+const LOG_ODDS = Math.log(1_000);
+
+/** Four rounds may agree by chance, so their scatter counts as at least 3 %. */
+const MIN_SCATTER = 0.03;
+
+/** A commit that lies near the limit would never end the test, and either outcome is right for it. */
+const MAX_ROUNDS = 16;
+
+/** One round of equal code is hardly ever beyond a factor of 1.5 (see `HUGE`), so one round suffices for a limit of 2. */
+const ONE_ROUND_LIMIT = Math.LN2;
+
+/** Scales the median absolute deviation to the standard deviation of a normal distribution. */
+const MAD_TO_DEVIATION = 1.48;
+
+/** Returns the standard deviation of rounds, without the weight of an outlier. 0 without rounds. */
+export function measureScatter(rounds: readonly number[]): number {
+  if (rounds.length === 0) return 0;
+  const middle = medianOf(rounds);
+  return MAD_TO_DEVIATION * medianOf(rounds.map((round) => Math.abs(round - middle)));
+}
+
+/**
+ * @param rounds the rise in each round so far
+ * @param scatter the standard deviation of earlier rounds of this figure
+ */
+export function isProbeDecided(rounds: readonly number[], limit: number, scatter: number): boolean {
+  if (rounds.length >= MAX_ROUNDS) return true;
+  if (rounds.length < (limit >= ONE_ROUND_LIMIT ? 1 : 2)) return false;
+  const deviation = Math.max(MIN_SCATTER, scatter, measureScatter(rounds));
+  return (2 * limit * Math.abs(sumDistances(rounds, limit))) / deviation ** 2 >= LOG_ODDS;
+}
+
+export function isAboveLimit(rounds: readonly number[], limit: number): boolean {
+  return sumDistances(rounds, limit) > 0;
+}
+
+/** No round counts for more than the limit, so that one stall cannot outweigh the other rounds. */
+function sumDistances(rounds: readonly number[], limit: number): number {
+  return sum(rounds, (round) => Math.max(-limit, Math.min(limit, round - limit)));
+}
