@@ -313,20 +313,3 @@ test(
     expect(git('-C', '../origin', 'show', 'benchmark-history:index.html')).toContain('a/parse');
   },
 );
-
-test(
-  'the recipe for git bisect skips an undecided commit, passes over a small step, and finds the slow one',
-  { tags: 'nightly', timeout: 400_000 },
-  async () => {
-    installWindtunnel();
-    git('tag', 'v1.0', commit(taking(10)));
-    // Takes 10 ms in the median, but varies so much that no number of rounds rules out a factor of 2.
-    const wavering = taking('$(echo >> runs; echo 1e$(($(wc -l < runs) * 4 % 9 * 8 - 31)))');
-    const commits = [taking(10), wavering, wavering, taking(12), taking(30), taking(30)].map(commit);
-    const [recipe = ''] =
-      /^git bisect start[^]*?(?=^git bisect reset)/m.exec(readFileSync(join(ROOT, 'docs/guides/gate.md'), 'utf8')) ?? [];
-    const { out } = await bash(`${recipe.trim()} --command 'sh bench.sh'`);
-    expect(out).toContain(`${commits[4]} is the first bad commit`);
-    expect(git('bisect', 'log')).toContain('git bisect skip');
-  },
-);

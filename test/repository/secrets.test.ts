@@ -42,7 +42,7 @@ const WRITERS: Listing = {
     explore/hunt/player explore/resilience/player run/attach/attachment
     inputs/source/generated-scenario inputs/source/request-variables inputs/source/scenario-file`,
   'writes the input of another process': `benchmarks/micro/instructions/program benchmarks/micro/runners/vitest-server
-    cli/cluster/cluster-access gate/trees/packages/python-environment load/generators/agents/agent-server observe/stack/stack
+    cli/cluster/cluster-access gate/bisect/lean-install gate/trees/packages/python-environment load/generators/agents/agent-server observe/stack/stack
     observe/stack/stack-files run/child-run runtime/shared-secret runtime/typescript systems/docker/links/link-program
     systems/kinds/compose/app/links-program
     systems/kinds/compose/build-order systems/kinds/compose/project systems/network/switch-program systems/packaging/image-content

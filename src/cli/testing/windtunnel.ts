@@ -31,7 +31,7 @@ export interface Running {
 }
 
 /** Commands that draw a fresh seed unless they get one. */
-const SEEDED = new Set(['run', 'bench', 'http', 'grpc', 'gate', 'hunt', 'maelstrom']);
+const SEEDED = new Set(['run', 'bench', 'http', 'grpc', 'gate', 'bisect', 'hunt', 'maelstrom']);
 
 function seeded(args: readonly string[]): readonly string[] {
   if (isNightly || !SEEDED.has(args[0] ?? '') || args.some((arg) => arg.startsWith('--seed'))) return args;

@@ -5,6 +5,7 @@ import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
 import type { AffectedOptions } from './trees/affected.ts';
 import type { Tree, Trees } from './trees/trees.ts';
 import type { Shard } from './shard.ts';
+import type { CommonBenchmark } from './subjects/benchmarks/benchmarks.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 import type { GrowthOptions } from '../run/growth-pass.ts';
 import type { VirtualMachine } from '../run/run-options.ts';
@@ -31,6 +32,8 @@ export interface SearchedFigure {
   readonly id: string;
   /** The only microbenchmark to measure. */
   readonly benchmark?: string;
+  /** That benchmark as the two ends have it, so that a probe need not list the benchmarks. Absent if it has moved. */
+  readonly listed?: CommonBenchmark | undefined;
   /** False for a count of a benchmark, which then gets no rounds. */
   readonly isTimed: boolean;
   /** Whether the rounds alone give the figure, so that nothing is counted or confirmed after them. */

@@ -233,6 +233,7 @@ async function measure(
     budgetMs: endMs - clock.now(),
     findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules).filter(isWanted),
     isEnough: search?.isEnough,
+    isRepeatedElsewhere: search !== undefined,
     isDecided: (soFar) => search === undefined && !measuresAll(context) && hasRegression(subjectsOf(soFar, 'the budget'), rules),
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');

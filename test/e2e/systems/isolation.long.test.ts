@@ -12,6 +12,10 @@ const skip = (image.problem ?? whyNoCompose()) !== undefined || process.getuid?.
 
 interface CommandCase {
   readonly args: (project: { readonly service: string; readonly top: string }) => string[];
+  /** An argument that goes before the system. */
+  readonly range?: string;
+  /** Default 0. */
+  readonly code?: number;
   /** The orders that the load asks for. Undefined if the command repeats the load as often as it needs. */
   readonly orders: number | undefined;
   /** The exit code if the growth test must stop, because the machine cannot block the mock. */
@@ -31,6 +35,8 @@ const COMMANDS: Record<string, CommandCase> = {
     orders: undefined,
     codeIfWatched: 96,
   },
+  // The two ends are equal, so the command has no answer.
+  bisect: { args: () => ['bisect', ...SCRIPT, '--counts-only'], range: 'main~1..main', code: 96, orders: undefined },
   hunt: { args: () => ['hunt', ...ORDERS, '--budget', '1s', '--duration', '10s', '--faults', 'pause'], orders: undefined },
   resilience: { args: () => ['resilience', ...ORDERS, '--only', 'restart'], orders: undefined },
 };
@@ -46,15 +52,15 @@ const SETTINGS: [ProjectOptions['runsIn'], Account, commandOfEveryRun?: string][
 describe.skipIf(skip).for(SETTINGS)('in %s, as %s', { timeout: 600_000 }, ([runsIn, account, commandOfEveryRun]) => {
   const isWatched = runsIn === 'the host' && account === 'a user without namespaces';
   const hasPrivateNetwork = runsIn === 'the host' && !isWatched;
-  for (const [name, { args, orders, codeIfWatched = 0 }] of Object.entries(COMMANDS))
+  for (const [name, { args, range = [], orders, code: usualCode = 0, codeIfWatched = usualCode }] of Object.entries(COMMANDS))
     test(`${name} changes no file, and sends only the load`, name === commandOfEveryRun ? {} : { tags: 'nightly' }, async () => {
       const settings = { hasPool: true, onFailure: 'ignore' };
       const project = await makeWritingProject({ image: image.name, runsIn, account, settings, hasSocket: true });
       const before = project.hashFiles();
       const setup = ['--setup', `${project.service}: node app.cjs migrate`];
-      const { code, output } = await project.run(args(project).toSpliced(1, 0, ...project.system, ...setup));
+      const { code, output } = await project.run(args(project).toSpliced(1, 0, ...[range].flat(), ...project.system, ...setup));
 
-      expect(code, output).toBe(isWatched ? codeIfWatched : 0);
+      expect(code, output).toBe(isWatched ? codeIfWatched : usualCode);
       expect(project.hashFiles()).toEqual(before);
       const asked = hasPrivateNetwork || orders === 0 ? {} : { '/order': orders ?? expect.any(Number) };
       expect(project.received, output).toEqual({ tcp: asked, unix: asked });

@@ -51,7 +51,8 @@ function judgeSeries(series: Series, first: Judgement, by: CutShort): TimedRow {
   const rerun = again.length === 0 ? undefined : judgeAlone(metric, again);
   const isBesideWorse = experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
   const isOvertaken = by === 'the budget' && (isBesideWorse || series.isStopped === true);
-  const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, isOvertaken ? 'another regression' : by));
+  const confirmation = isMemory(metric) || series.skipsRerun === true ? first : rerun;
+  const decided = verdictOf(series, conclude(first, confirmation, isOvertaken ? 'another regression' : by));
   const doubts = decided.verdict === 'undecided' ? describeDoubts(series, first, isOvertaken) : {};
   const typical =
     doubts.refuted === true && rerun !== undefined

@@ -63,6 +63,22 @@ const times =
   (factor: number): Play =>
   () => [{ base: about(10), head: about(10 * factor) }];
 
+test('rounds end as soon as they are enough', async () => {
+  const slower = new FakeExperiment('slower', times(1.2));
+  await playRounds([slower], options({ isEnough: ([series]) => series?.first.length === 2 }));
+  expect(slower.played).toEqual(['first', 'first']);
+});
+
+test.each([
+  ['command', 0],
+  ['scenario', 4],
+] as const)('if a slowdown is repeated elsewhere, a %s gets %d rounds of a rerun', async (kind, rerunRounds) => {
+  const slower = Object.assign(new FakeExperiment('slower', times(3)), { kind });
+  const series = await playRounds([slower], options({ isRepeatedElsewhere: true }));
+  expect(series[0]?.rerun).toHaveLength(rerunRounds);
+  expect(subjectsOf(series, 'the budget')).toMatchObject([{ verdict: 'slower' }]);
+});
+
 test('what is the same needs seven rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
   const [same, slower] = [new FakeExperiment('same', times(1)), new FakeExperiment('slower', times(1.2))];
   const series = await playRounds([same, slower], options());

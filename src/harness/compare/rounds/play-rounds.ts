@@ -73,6 +73,11 @@ export interface PlayOptions {
   readonly isDecided?: (series: readonly Series[]) => boolean;
   /** Asked after each round. If it returns true, no experiment gets another round. Default: never. */
   readonly isEnough?: ((series: readonly Series[]) => boolean) | undefined;
+  /**
+   * Set if other rounds with other processes test the same slowdown, as those of a bisection do. Benchmarks and commands then get
+   * no rerun. Scenarios do, because all their first rounds share the luck of two systems.
+   */
+  readonly isRepeatedElsewhere?: boolean;
 }
 
 export interface Series {
@@ -96,6 +101,8 @@ export interface Series {
   readonly disturbed: string | undefined;
   /** Whether measuring stopped because a regression had decided the gate. */
   readonly isStopped?: boolean;
+  /** Whether a slowdown counts without a rerun. */
+  readonly skipsRerun?: boolean;
 }
 
 /** While a metric is open, the number of rounds grows by this factor. Smaller steps would give it more chances to pass by luck. */
@@ -199,7 +206,7 @@ class RoundKeeper {
     const judged = this.#judged();
     for (const entry of entries) {
       const slower = entry.experiment.metrics.flatMap((metric, at) =>
-        judged.get(metric.id)?.verdict === 'slower' && !isMemory(metric) ? [at] : [],
+        judged.get(metric.id)?.verdict === 'slower' && !isMemory(metric) && !this.#skipsRerun(entry) ? [at] : [],
       );
       entry.experiment.expectRerun?.(entry.experiment.metrics.filter((_, at) => slower.includes(at)));
       const isPending = () =>
@@ -232,6 +239,7 @@ class RoundKeeper {
           idle: error instanceof IdleError,
           disturbed: rounds.first.length === 0 || isGivenUp(entry) ? (disturbed ?? metric.doubt) : metric.doubt,
           isStopped: this.#isStopped(entry),
+          skipsRerun: this.#skipsRerun(entry),
         };
       });
     });
@@ -275,6 +283,10 @@ class RoundKeeper {
 
   #isStopped({ experiment }: Entry): boolean {
     return this.#isDecided && experiment.kind !== 'scenario';
+  }
+
+  #skipsRerun({ experiment }: Entry): boolean {
+    return this.#options.isRepeatedElsewhere === true && experiment.kind !== 'scenario';
   }
 
   #mayNeedRerun(): boolean {

@@ -37,7 +37,7 @@ import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 import { isMeasured } from '../../result/documents/rows.ts';
 
-interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
+interface TrendReading extends Pick<Trend, 'label' | 'source' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
   /** The labels without the request's path, and with the path alone, by which --metric also finds the series. */
   readonly otherLabels?: readonly string[];
@@ -200,7 +200,14 @@ function nameOf(run: Recorded): Pick<TrendPoint, 'id' | 'startedAt' | 'commit'> 
 }
 
 function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
-  if (run.schema === 'foreign') return run.figures.map(({ id, unit, better, value }) => ({ metric: id, unit, better, value }));
+  if (run.schema === 'foreign')
+    return run.figures.map(({ id, benchmark: name, unit, better, value }) => ({
+      metric: id,
+      source: { kind: 'command', name },
+      unit,
+      better,
+      value,
+    }));
   return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
 }
 
@@ -210,12 +217,22 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
  */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
-  return subjects.filter(isMeasured).flatMap(({ type, id, unit, better, head }): TrendReading[] => {
+  return subjects.filter(isMeasured).flatMap(({ type, kind, experiment, id, unit, better, head }): TrendReading[] => {
     // A gate lists failures and counts only if they changed, which makes no series.
     if (head === undefined || unit === 'percent' || type === 'count' || type === 'cost' || type === 'limit') return [];
+    const source = { kind, name: experiment };
     return unit === 'instructions'
-      ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
-      : [{ metric: `${id} in gates`, ...(showId(id) !== id && { label: `${showId(id)} in gates` }), unit, better, value: head }];
+      ? [{ metric: `${id} instructions in gates`, source, unit: 'per operation', better, value: head }]
+      : [
+          {
+            metric: `${id} in gates`,
+            source,
+            ...(showId(id) !== id && { label: `${showId(id)} in gates` }),
+            unit,
+            better,
+            value: head,
+          },
+        ];
   });
 }
 
@@ -225,8 +242,8 @@ function ofGate({ subjects, injected }: Gate): TrendReading[] {
  */
 function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
   const lower = { better: 'lower' } as const;
-  const ofBenchmarks = run.microbenchmarks.flatMap(
-    ({ id, nanoseconds, speed, heapBytesPerOperation, counts }): TrendReading[] => [
+  const ofBenchmarks = run.microbenchmarks.flatMap(({ id, nanoseconds, speed, heapBytesPerOperation, counts }): TrendReading[] =>
+    withSource('microbenchmark', id, [
       ...(nanoseconds === undefined
         ? []
         : [
@@ -250,20 +267,28 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
             ...(counts?.tolerances && { tolerance: counts.tolerances[name] }),
           }) as const,
       ),
-    ],
+    ]),
   );
   const counted = run.microbenchmarks.flatMap(({ id, instructions: counts }): TrendReading[] =>
     counts === undefined
       ? []
-      : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
+      : withSource('microbenchmark', id, [
+          { metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts },
+        ]),
   );
-  const further = run.microbenchmarks.flatMap(readFurtherFigures);
+  const further = run.microbenchmarks.flatMap((each) => withSource('microbenchmark', each.id, readFurtherFigures(each)));
   return [
     ...ofBenchmarks,
     ...further,
     ...counted,
-    ...run.scenarios.filter(({ status }) => status === 'complete').flatMap(ofScenario),
+    ...run.scenarios
+      .filter(({ status }) => status === 'complete')
+      .flatMap((each) => withSource('scenario', each.name, ofScenario(each))),
   ];
+}
+
+function withSource(kind: 'microbenchmark' | 'scenario', name: string, readings: readonly TrendReading[]): TrendReading[] {
+  return readings.map((reading) => ({ ...reading, source: { kind, name } }));
 }
 
 function hasReliableTimes(scenario: ScenarioResult): boolean {

@@ -15,7 +15,7 @@ import type { CommitRange } from '../trees/commit-range.ts';
 import { runInTree } from '../trees/run-in-tree.ts';
 import type { Tree } from '../trees/trees.ts';
 import { type BisectFindings, describeBisect } from './bisect-document.ts';
-import { findFigureId, findRise, listWorseFigures } from './figure.ts';
+import { findExperiment, findFigureId, findRise, listWorseFigures } from './figure.ts';
 import { compareCommits, GateInstrument, type SharedGateOptions } from './gate-instrument.ts';
 import { openGitHistory } from './git-history.ts';
 import { isComplete, mayInstallLean, removeDevDependencies } from './lean-install.ts';
@@ -32,7 +32,7 @@ export interface BisectOptions extends Omit<GateOptions, 'base' | 'head' | 'sear
 }
 
 interface BenchmarkUse {
-  readonly files: CommonBenchmark['files'];
+  readonly benchmark: CommonBenchmark;
   readonly paths: readonly string[];
 }
 
@@ -88,18 +88,17 @@ async function findCommit(options: BisectOptions, installs: string): Promise<Bis
   if (change === undefined) return { kind: 'not worse', gate, others };
 
   onNote?.(`${findFigureId(change)} got worse. Searching ${plural(range.commits.length, 'commit')}.`);
-  const use = uses.get('row' in change ? change.row.experiment : change.count.benchmark);
+  const use = uses.get(findExperiment(change));
   const tracked = inGood.union(await listTracked(root, to.id, signal));
   const history = openGitHistory({ root, mayUse: makePathFilter({ used: use?.paths, tracked }), clock, signal });
-  const file = use?.files.base === use?.files.head ? use?.files.head : undefined;
-  const instrument = new GateInstrument({ change, series, file }, shared, options.onComparison);
+  const instrument = new GateInstrument({ change, series, benchmark: use?.benchmark }, shared, options.onComparison);
   const whole = { from: from.id, to: to.id, rise: findRise(change), evidence: change };
   return { kind: 'searched', gate, change, others, result: await searchCommits(whole, { history, instrument, signal }) };
 }
 
 async function compareEnds({ range, figure = '', minChange }: BisectOptions, shared: SharedGateOptions): Promise<ComparedEnds> {
   const uses = new Map<string, BenchmarkUse>();
-  const onUse = ({ id, files }: CommonBenchmark, paths: readonly string[]): void => void uses.set(id, { files, paths });
+  const onUse = (benchmark: CommonBenchmark, paths: readonly string[]): void => void uses.set(benchmark.id, { benchmark, paths });
   // A verdict on memory comes rounds before that on a time, and must not end the comparison.
   const isEnough = (series: readonly Series[]): boolean => {
     const times = subjectsOf(series, 'the budget').filter(({ measure, kind }) => measure === 'time' && kind !== 'scenario');

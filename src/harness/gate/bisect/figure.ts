@@ -8,7 +8,7 @@ import { gateChanges } from '../../report/text/gate/gate-changes.ts';
 import type { BisectChange } from '../../result/documents/bisect.ts';
 import type { CountComparison } from '../../result/documents/comparison.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { findRatio, isMeasured, type MeasuredRow } from '../../result/documents/rows.ts';
+import { findRatio, isJudged, isMeasured, type MeasuredRow } from '../../result/documents/rows.ts';
 import { askAbout } from '../../verdict/gate-questions.ts';
 import type { GateOutcome } from '../prepared-gate.ts';
 
@@ -23,6 +23,11 @@ const RISE_WITHOUT_FACTOR = Math.LN2;
 /** Returns the id by which accepted.json would list the figure. */
 export function findFigureId(change: BisectChange): string {
   return 'row' in change ? change.row.id : `${change.count.benchmark} ${change.count.count}`;
+}
+
+/** Returns the id of the benchmark or the scenario. */
+export function findExperiment(change: BisectChange): string {
+  return 'row' in change ? change.row.experiment : change.count.benchmark;
 }
 
 /** Returns all that got worse. Counts come first, because they are exact and explain times. Times come before memory. */
@@ -57,7 +62,8 @@ export function readFigure(outcome: GateOutcome, figure: BisectChange): FigureRe
   const { gate } = outcome;
   const id = findFigureId(figure);
   const reading = 'row' in figure ? readRow(outcome, figure.row) : readCount(gate, id);
-  const reason = gate.broken[0]?.error ?? gate.exit.reasons[0] ?? `${id} was not measured`;
+  const failure = gate.subjects.filter(isJudged).find(({ verdict }) => verdict === 'failed');
+  const reason = gate.broken[0]?.error ?? failure?.reason ?? gate.exit.reasons[0] ?? `${id} was not measured`;
   return reading ?? { kind: 'broken', reason };
 }
 

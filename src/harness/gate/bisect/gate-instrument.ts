@@ -10,7 +10,8 @@ import type { GateOptions, GateSearch } from '../gate-options.ts';
 import { runGate } from '../gate.ts';
 import { makeId } from '../lists/listed-ids.ts';
 import type { GateOutcome } from '../prepared-gate.ts';
-import { type FigureReading, findFigureId, listRises, readFigure } from './figure.ts';
+import type { CommonBenchmark } from '../subjects/benchmarks/benchmarks.ts';
+import { type FigureReading, findExperiment, findFigureId, listRises, readFigure } from './figure.ts';
 import { isAboveLimit, isProbeDecided, measureScatter } from './probe-rule.ts';
 import type { PairVerdict, ProbeOutcome, SearchInstrument } from './search-inputs.ts';
 
@@ -21,8 +22,8 @@ export interface FollowedFigure {
   readonly change: BisectChange;
   /** The rounds of that comparison. */
   readonly series: readonly Series[];
-  /** The benchmark's file, if both ends have it in the same place. */
-  readonly file: string | undefined;
+  /** The microbenchmark that has the figure, if it had trial runs. Both ends then have it in the same file. */
+  readonly benchmark: CommonBenchmark | undefined;
 }
 
 /** The kinds of row that a scenario has without timed rounds. */
@@ -97,30 +98,25 @@ export class GateInstrument implements SearchInstrument<BisectChange> {
 }
 
 /** Leaves only the benchmark, command or scenario that has the figure. */
-function narrowOptions(options: SharedGateOptions, { change, series, file }: FollowedFigure): SharedGateOptions {
-  const nothing = { ...options, patterns: [], commands: [], scenarios: [] };
-  const onlyBenchmark = (id: string, isTimed: boolean, figure?: MeasuredRow): SharedGateOptions => ({
-    ...nothing,
-    patterns: file === undefined ? options.patterns : [file],
-    filter: id,
-    search: {
-      ...options.search,
-      figure: { id: findFigureId(change), benchmark: id, isTimed, isFromRounds: figure?.type === 'timed' },
-    },
-  });
-  if ('count' in change) return onlyBenchmark(change.count.benchmark, false);
-  const { row } = change;
-  if (row.kind === 'microbenchmark') return onlyBenchmark(row.experiment, true, row);
-  const search = { ...options.search, figure: { id: row.id, isTimed: true, isFromRounds: row.type === 'timed' } };
-  if (row.kind === 'command') {
-    const name = series.find(({ metric }) => metric.id === row.id)?.experiment.id;
-    return {
-      ...nothing,
-      search,
-      commands: (options.commands ?? []).filter((each) => makeId(each) === name),
-      filter: row.experiment,
-    };
+function narrowOptions(options: SharedGateOptions, { change, series, benchmark }: FollowedFigure): SharedGateOptions {
+  const row = 'row' in change ? change.row : undefined;
+  const figure = { id: findFigureId(change), isTimed: row !== undefined, isFromRounds: row?.type === 'timed' };
+  const name = findExperiment(change);
+  const nothing = { ...options, patterns: [], commands: [], scenarios: [], search: { ...options.search, figure } };
+  if (row?.kind === 'scenario') {
+    const scenarios = options.scenarios.filter((each) => makeId(each.name) === name);
+    return { ...nothing, scenarios, countsOnly: options.countsOnly === true || COUNTED.has(row.type) };
   }
-  const scenarios = options.scenarios.filter(({ name }) => makeId(name) === row.experiment);
-  return { ...nothing, search, scenarios, countsOnly: options.countsOnly === true || COUNTED.has(row.type) };
+  if (row?.kind === 'command') {
+    const command = series.find(({ metric }) => metric.id === row.id)?.experiment.id;
+    return { ...nothing, commands: (options.commands ?? []).filter((each) => makeId(each) === command), filter: name };
+  }
+  // A path may have characters that a glob would interpret.
+  const patterns = benchmark === undefined ? options.patterns : [benchmark.files.head.replaceAll(/[*?[\]{}()]/g, '?')];
+  return {
+    ...nothing,
+    patterns,
+    filter: name,
+    search: { ...options.search, figure: { ...figure, benchmark: name, listed: benchmark } },
+  };
 }

@@ -15,8 +15,8 @@ const MIN_SCATTER = 0.03;
 /** A commit that lies near the limit would never end the test, and either outcome is right for it. */
 const MAX_ROUNDS = 16;
 
-/** One round of equal code is hardly ever beyond a factor of 1.5 (see `HUGE`), so one round suffices for a limit of 2. */
-const ONE_ROUND_LIMIT = Math.LN2;
+/** A single round may be an outlier. In 0.3 % of rounds, equal code differs by a factor of 1.5 (see `HUGE`), which this implies. */
+const SINGLE_ROUND_SCATTER = 0.14;
 
 /** Scales the median absolute deviation to the standard deviation of a normal distribution. */
 const MAD_TO_DEVIATION = 1.48;
@@ -34,8 +34,7 @@ export function measureScatter(rounds: readonly number[]): number {
  */
 export function isProbeDecided(rounds: readonly number[], limit: number, scatter: number): boolean {
   if (rounds.length >= MAX_ROUNDS) return true;
-  if (rounds.length < (limit >= ONE_ROUND_LIMIT ? 1 : 2)) return false;
-  const deviation = Math.max(MIN_SCATTER, scatter, measureScatter(rounds));
+  const deviation = Math.max(rounds.length > 1 ? MIN_SCATTER : SINGLE_ROUND_SCATTER, scatter, measureScatter(rounds));
   return (2 * limit * Math.abs(sumDistances(rounds, limit))) / deviation ** 2 >= LOG_ODDS;
 }
 

@@ -108,7 +108,7 @@ class CommitSearch<Evidence> {
       const rest = slowdown.rise - explained;
       if (from === to || rest < this.#minStep) continue;
       // After a step, the rest is often only the noise of two estimates, which a probe rules out cheaply.
-      if (explained > 0 && (await this.#instrument.probe(from, to, LIMIT_SHARE * rest)) === 'below') continue;
+      if (explained > 0 && (await this.#instrument.probe(from, to, this.#minStep / 2)) === 'below') continue;
       const verdict = await this.#instrument.judge(from, to, false);
       if (verdict.kind !== 'slower' || verdict.rise < this.#minStep) continue;
       await this.explain(verdict);
@@ -171,12 +171,15 @@ class CommitSearch<Evidence> {
     for (const tip of commit.parents.filter((id) => id !== before)) {
       const fork = await this.#history.findFork(before, tip);
       if (fork === tip) continue;
-      const verdict = fork === undefined ? undefined : await this.#instrument.judge(fork, tip, false);
+      const only = fork === undefined ? undefined : await this.#findOnlyCommit(fork, tip);
+      const verdict = fork === undefined ? undefined : await this.#instrument.judge(fork, tip, only !== undefined);
       if (verdict?.kind !== 'slower') isBranchUnknown ||= verdict?.kind !== 'not slower';
       else if (verdict.rise >= this.#minStep) {
         // The merge may have dropped the branch's change, or the main line may have had it before.
-        if ((await this.#instrument.probe(before, commit.id, LIMIT_SHARE * verdict.rise)) === 'below') continue;
-        await this.explain(verdict);
+        const mayBeLost = fork !== before || verdict.rise < wantedRise - this.#minStep;
+        if (mayBeLost && (await this.#instrument.probe(before, commit.id, LIMIT_SHARE * verdict.rise)) === 'below') continue;
+        if (only === undefined) await this.explain(verdict);
+        else this.steps.push({ ...verdict, commit: only });
         branchRise += verdict.rise;
       }
     }
@@ -186,5 +189,11 @@ class CommitSearch<Evidence> {
     if (branchRise === 0 && !isBranchUnknown) this.steps.push({ ...verdict, commit });
     else if (branchRise < verdict.rise / 2) this.ranges.push({ ...verdict, why: 'merge' });
     return verdict.rise;
+  }
+
+  /** A branch of one commit needs no search, because the verdict on the branch is that on the commit and its parent. */
+  async #findOnlyCommit(fork: string, tip: string): Promise<RangeCommit | undefined> {
+    const [first] = await this.#history.listLine(fork, tip);
+    return first?.id === tip && first.parents.length === 1 ? first : undefined;
   }
 }

@@ -38,6 +38,10 @@ const change = z.strictObject({
 const series = z.strictObject({
   metric: z.string().describe('Such as actor/ask median, or steady registers read baseline p99'),
   label: z.string().optional().describe('The name that reports show, such as shop GET /orders p50. Absent: the metric'),
+  source: z
+    .strictObject({ kind: z.enum(['microbenchmark', 'scenario', 'command']), name: z.string() })
+    .optional()
+    .describe('The benchmark or scenario that has the metric. A command stands for another benchmark runner'),
   quantity: requestQuantity.optional().describe('Present for the failures and counts of a request'),
   cost: z
     .strictObject({ kind: z.enum(ACCOUNT_KINDS), figure: z.enum(COST_FIGURES), operations: z.int().min(0).optional() })

@@ -94,7 +94,9 @@ export async function makeWritingProject(options: ProjectOptions) {
   };
   write('openapi.json', { openapi: '3.0.0', info: { title: 'shop', version: '1' }, paths });
   write('.gitignore', 'node_modules\nresults\n');
-  for (const args of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.invalid commit -m base'])
+  const commit = '-c user.name=a -c user.email=a@example.invalid commit -m base';
+  // The two commits differ in a file that the container mounts, so a comparison of them must start both.
+  for (const args of ['init -b main', 'add . :!old-upload.txt', commit, 'add .', commit])
     execFileSync('git', args.split(' '), { cwd });
 
   const asUser = account === 'root' ? { env: {} } : prepareUser(top, account);

@@ -39,6 +39,9 @@ export async function listBenchmarkSubjects(context: GateContext, lists: GateLis
   await using _servers = serveVitest(context.signal);
   const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
   if (context.shareSuites) await shareHeadSuites(projects, context.patterns);
+  const listed = context.search?.purpose === 'probe' ? context.search.figure?.listed : undefined;
+  if (listed !== undefined)
+    return { isEmpty: false, lists, prepare: () => prepareBenchmarks([listed], projects, lists, context) };
   context.onStep('listing the benchmarks of both commits');
   const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
   if (context.timed !== undefined) checkTimed(context.timed, list);

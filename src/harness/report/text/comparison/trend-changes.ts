@@ -28,6 +28,14 @@ export function trendChanges({ series, since }: Trends): Change[] {
   });
 }
 
+/** Returns the positions of the first points after the changes for the worse. */
+export function listWorsePoints(trend: Trend): number[] {
+  const steps = (trend.changes ?? []).filter((_, change) => judgeStep(trend, change) === 'slower').map(({ at }) => at);
+  if (findLatestJump(trend).length === 0) return steps;
+  const isTime = trend.cost === undefined && trend.quantity === undefined;
+  return [...steps, (isTime ? findRecentStep(trend) : undefined) ?? trend.points.length - 1];
+}
+
 /** A test needs three results after a change, but many failures or queries should show at once. */
 export function findLatestJump(trend: Trend): Change[] {
   const { quantity, points, cost } = trend;

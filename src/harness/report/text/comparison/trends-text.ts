@@ -6,6 +6,7 @@ import { type Trend, trendName, type Trends } from '../../../result/documents/tr
 import { describeCoverage } from '../../../verdict/questions.ts';
 import { series as joinItems } from '../layout/phrase.ts';
 import { describeGaps, listRemedies } from './answers.ts';
+import { bisectBlocks } from './bisect-hints.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';
 import { findLatestJump, trendsOutcome } from './trend-changes.ts';
@@ -39,6 +40,7 @@ export function renderTrends(trends: Trends, options: TextOptions): string {
     ...trends.machines.map((_, machine) => machineBlocks(trends, machine)),
     section('not read', [{ ...sentenceList('-', refusals), tone: 'doubtful' }], { titleIn: 'rule' }),
     explainTrends(trends).map((text) => paragraph(text, { tone: 'faint' })),
+    bisectBlocks(trends),
     outcomeBlocks(trends),
   ]);
   return renderForTerminal([GAP, ...blocks], options);
