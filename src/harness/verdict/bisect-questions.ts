@@ -9,8 +9,10 @@ const SUMMARIES = {
   'not compared': 'GOOD and BAD could not be compared',
 } as const;
 
-export function askForCommit({ outcome, figure = 'any figure' }: Pick<Bisect, 'outcome' | 'figure'>): Question {
-  const asked = { topic: 'slowdown', name: figure };
+export function askForCommit({ outcome, figure }: Pick<Bisect, 'outcome' | 'figure'>): Question {
+  const asked = { topic: 'slowdown', name: figure ?? 'any figure' };
   if (outcome === 'found') return { ...asked, answer: 'held' };
-  return { ...asked, answer: 'not answered', summary: SUMMARIES[outcome], reason: SUMMARIES[outcome] };
+  const isNarrowed = outcome === 'not worse' && figure !== undefined;
+  const summary = isNarrowed ? `no figure whose id contains '${figure}' is worse in BAD` : SUMMARIES[outcome];
+  return { ...asked, answer: 'not answered', summary, reason: summary };
 }

@@ -104,7 +104,7 @@ test('a route with more queries is followed, and its query is named', NIGHTLY, a
           api: { command: ['node', 'api.cjs'], env: ({ address }) => ({ DB: address('db') }) } }) });`,
     'load.js': `import http from 'k6/http';
       export const options = { vus: 1, duration: '30s' };
-      export default function () { http.get('http://localhost:3000/items'); }`,
+      export default function () { http.get('http://localhost:3000/items', { headers: { cookie: 'user=1' } }); }`,
   });
   const commits = [{ 'a.cjs': '' }, api(9), { 'b.cjs': '' }].map((files) => repository.commitFiles(files));
   expect(await bisect(repository, good, ['./shop.scenario.ts', '--counts-only'], 0)).toMatchObject({

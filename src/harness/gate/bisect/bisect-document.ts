@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
+import { namesInShort } from '../../../runtime/numbers.ts';
 import { type Bisect, BISECT_VERSION, type BisectChange, type BisectComparison } from '../../result/documents/bisect.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { documentWithoutSecrets } from '../../result/storage/secrets.ts';
@@ -13,7 +14,7 @@ import type { SearchResult } from './search.ts';
 
 export type BisectFindings =
   | { readonly kind: 'unmeasured'; readonly reason: string }
-  | { readonly kind: 'not worse'; readonly gate: Gate; readonly others: readonly string[] }
+  | { readonly kind: 'not worse'; readonly gate: Gate; readonly others: readonly string[]; readonly wanted: string | undefined }
   | {
       readonly kind: 'searched';
       readonly gate: Gate;
@@ -66,8 +67,10 @@ async function describeAnswer(findings: BisectFindings, { root, commits }: Commi
   const { gate } = findings;
   const common = { ...NO_ANSWER, others: [...findings.others], warnings: gate.warnings ?? [] };
   if (findings.kind === 'not worse') {
-    if (gate.exit.code === EXIT.passed || findings.others.length > 0) return { ...common, outcome: 'not worse' };
-    return { ...common, outcome: 'not compared', reasons: gate.exit.reasons };
+    const { wanted, others } = findings;
+    if (gate.exit.code !== EXIT.passed && others.length === 0)
+      return { ...common, outcome: 'not compared', reasons: gate.exit.reasons };
+    return { ...common, outcome: 'not worse', ...(wanted !== undefined && { figure: wanted }), reasons: listBlindSpots(gate) };
   }
   const { change, result } = findings;
   const positionOf = (id: string): number => commits.findIndex((each) => each.id === id);
@@ -87,6 +90,20 @@ async function describeAnswer(findings: BisectFindings, { root, commits }: Commi
   const outcome: Pick<Answer, 'outcome' | 'commit'> =
     result.culprit === undefined ? { outcome: 'range' } : { outcome: 'found', commit: result.culprit.commit.id };
   return { ...outcome, ...common, figure: findFigureId(change), ends: describeChange(change), steps, ranges };
+}
+
+/** Says where a slowdown may hide although the two ends look alike. */
+function listBlindSpots({ subjects, added, unread = [] }: Gate): string[] {
+  const undecided = subjects.filter(({ verdict }) => verdict === 'undecided').map(({ id }) => id);
+  const sentences: string[] = [];
+  if (undecided.length > 0)
+    sentences.push(`The rounds vary too much to rule out a small slowdown of ${namesInShort(undecided)}.`);
+  if (added.length > 0) sentences.push(`GOOD lacks ${namesInShort(added)}. To give it your benchmark files, add --suites head.`);
+  if (unread.length > 0)
+    sentences.push(
+      `No benchmark reads a changed file, such as ${unread[0]}. If one runs built code, build each commit with --prepare.`,
+    );
+  return sentences;
 }
 
 function describeCommit({ id, subject }: RangeCommit): Bisect['good'] {

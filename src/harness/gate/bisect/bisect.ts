@@ -7,6 +7,7 @@ import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { subjectsOf } from '../../compare/rounds/judge-series.ts';
 import type { Series } from '../../compare/rounds/play-rounds.ts';
 import type { Bisect, BisectComparison } from '../../result/documents/bisect.ts';
+import type { TimedRow } from '../../result/documents/rows.ts';
 import type { GateOptions } from '../gate-options.ts';
 import { hasRegression } from '../gate-verdict.ts';
 import type { GateOutcome } from '../prepared-gate.ts';
@@ -85,7 +86,7 @@ async function findCommit(options: BisectOptions, installs: string): Promise<Bis
   const worse = listWorseFigures(gate);
   const change = worse.find((each) => findFigureId(each) === wanted) ?? worse.find((each) => findFigureId(each).includes(wanted));
   const others = worse.filter((each) => each !== change).map(findFigureId);
-  if (change === undefined) return { kind: 'not worse', gate, others };
+  if (change === undefined) return { kind: 'not worse', gate, others, wanted: options.figure };
 
   onNote?.(`${findFigureId(change)} got worse. Searching ${plural(range.commits.length, 'commit')}.`);
   const use = uses.get(findExperiment(change));
@@ -99,14 +100,11 @@ async function findCommit(options: BisectOptions, installs: string): Promise<Bis
 async function compareEnds({ range, figure = '', minChange }: BisectOptions, shared: SharedGateOptions): Promise<ComparedEnds> {
   const uses = new Map<string, BenchmarkUse>();
   const onUse = (benchmark: CommonBenchmark, paths: readonly string[]): void => void uses.set(benchmark.id, { benchmark, paths });
-  // A verdict on memory comes rounds before that on a time, and must not end the comparison.
-  const isEnough = (series: readonly Series[]): boolean => {
-    const times = subjectsOf(series, 'the budget').filter(({ measure, kind }) => measure === 'time' && kind !== 'scenario');
-    return hasRegression(
-      times.filter(({ id }) => id.includes(figure)),
-      { minChange },
-    );
-  };
+  // The verdict on memory or on a whole load may come first, but the time of a benchmark or a route says more.
+  const isWanted = ({ id, measure, isTotal }: TimedRow): boolean =>
+    id === figure || (id.includes(figure) && measure === 'time' && isTotal !== true);
+  const isEnough = (series: readonly Series[]): boolean =>
+    hasRegression(subjectsOf(series, 'the budget').filter(isWanted), { minChange });
   const ends = await compareCommits(range.from.id, range.to.id, { ...shared, onUse, search: { ...shared.search, isEnough } });
   return { ends, uses, shared };
 }

@@ -14,7 +14,8 @@ import type { GateOutcome } from '../prepared-gate.ts';
 
 export type FigureReading =
   | { readonly kind: 'slower'; readonly rise: number; readonly change: BisectChange }
-  | { readonly kind: 'not slower' | 'undecided'; readonly rise: number }
+  /** `maxRise` is absent if `rise` is exact. */
+  | { readonly kind: 'not slower' | 'undecided'; readonly rise: number; readonly maxRise?: number }
   | { readonly kind: 'broken'; readonly reason: string };
 
 /** The rise of a figure that has no factor, such as a lost index. Any size serves, because such a figure has only two states. */
@@ -85,7 +86,10 @@ function readRow({ gate, series = [] }: GateOutcome, figure: MeasuredRow): Figur
   // An exact count needs no limit here: several small steps may add up to the rise between the ends.
   const hasRisen = row.type === 'count' && row.verdict === 'same' && row.counted.atMost === undefined && rise > 0;
   if (row.verdict === 'slower' || hasRisen) return { kind: 'slower', rise, change: { row } };
-  return { kind: row.verdict === 'undecided' && row.harmless !== true ? 'undecided' : 'not slower', rise };
+  const kind = row.verdict === 'undecided' && row.harmless !== true ? 'undecided' : 'not slower';
+  const interval = row.type === 'timed' ? row.first.interval : undefined;
+  if (interval === undefined) return { kind, rise };
+  return { kind, rise, maxRise: Math.log(row.better === 'lower' ? interval[1] : 1 / interval[0]) };
 }
 
 /** Whether a figure lacks its row only because it has not changed. */

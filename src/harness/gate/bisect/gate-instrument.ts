@@ -76,6 +76,7 @@ export class GateInstrument implements SearchInstrument<BisectChange> {
       subjectsOf(series, 'the budget').some(({ id, verdict }) => id === this.#id && verdict !== 'undecided');
     const { reading, record } = await this.#compare(from, to, { purpose: explains ? 'explain' : 'judge', isEnough });
     record(reading.kind);
+    if (reading.kind === 'not slower') return { kind: 'not slower', maxRise: reading.maxRise ?? reading.rise };
     if (reading.kind !== 'slower') return { kind: reading.kind };
     return { kind: 'slower', from, to, rise: reading.rise, evidence: reading.change };
   }

@@ -26,7 +26,9 @@ export interface Slowdown<Evidence> {
 
 export type PairVerdict<Evidence> =
   | ({ readonly kind: 'slower' } & Slowdown<Evidence>)
-  | { readonly kind: 'not slower' | 'undecided' | 'broken' };
+  /** `maxRise` is the largest rise that the measurement leaves possible. */
+  | { readonly kind: 'not slower'; readonly maxRise: number }
+  | { readonly kind: 'undecided' | 'broken' };
 
 export interface SearchInstrument<Evidence> {
   /** Says quickly on which side of `limit` the rise between two commits lies. The outcome may be wrong. */

@@ -85,6 +85,15 @@ test('a merge is the cause if its branch is not worse by itself', async () => {
   expect(await search(merged({}, { factor: 2 }))).toEqual({ culprit: 'merge', steps: ['m10..merge'], ranges: [] });
 });
 
+test('a merge is not blamed for a small step of its branch', async () => {
+  const history = line(4, { 1: { factor: 1.45 } })
+    .line('b', 'm2', 3, { 2: { factor: 1.1 } })
+    .add('merge', ['m4', 'b3'])
+    .line('n', 'merge', 4, { 3: { factor: 1.9 } });
+  expect(await search(history)).toMatchObject({ culprit: 'n3', steps: ['good..m1', 'n2..n3'] });
+  expect(history.compared).toContain('b3');
+});
+
 test('a merge is not blamed if its branch cannot be measured', async () => {
   const history = merged({ 5: { factor: 2 }, 8: { isBroken: true } });
   expect(await search(history)).toEqual({ culprit: undefined, steps: [], ranges: ['m10..merge merge'] });

@@ -78,6 +78,14 @@ interface Suspect {
   readonly followsBroken: boolean;
 }
 
+/** The rise of a merged branch by itself. */
+interface BranchAccount {
+  /** The part for which there are steps or ranges. */
+  readonly explained: number;
+  /** The most that the branch may have beyond that. */
+  readonly possible: number;
+}
+
 class CommitSearch<Evidence> {
   readonly steps: FoundStep<Evidence>[] = [];
   readonly ranges: OpenRange<Evidence>[] = [];
@@ -164,31 +172,36 @@ class CommitSearch<Evidence> {
     return verdict.rise;
   }
 
-  /** A merge commit is a step only if it is certain that no merged branch got slower by itself. */
-  async #examineMerge({ commit, before }: Suspect, wantedRise: number): Promise<number> {
-    let branchRise = 0;
-    let isBranchUnknown = false;
-    for (const tip of commit.parents.filter((id) => id !== before)) {
-      const fork = await this.#history.findFork(before, tip);
-      if (fork === tip) continue;
-      const only = fork === undefined ? undefined : await this.#findOnlyCommit(fork, tip);
-      const verdict = fork === undefined ? undefined : await this.#instrument.judge(fork, tip, only !== undefined);
-      if (verdict?.kind !== 'slower') isBranchUnknown ||= verdict?.kind !== 'not slower';
-      else if (verdict.rise >= this.#minStep) {
-        // The merge may have dropped the branch's change, or the main line may have had it before.
-        const mayBeLost = fork !== before || verdict.rise < wantedRise - this.#minStep;
-        if (mayBeLost && (await this.#instrument.probe(before, commit.id, LIMIT_SHARE * verdict.rise)) === 'below') continue;
-        if (only === undefined) await this.explain(verdict);
-        else this.steps.push({ ...verdict, commit: only });
-        branchRise += verdict.rise;
-      }
-    }
-    if (branchRise > wantedRise - this.#minStep) return branchRise;
-    const verdict = await this.#instrument.judge(before, commit.id, branchRise === 0);
-    if (verdict.kind !== 'slower') return branchRise;
-    if (branchRise === 0 && !isBranchUnknown) this.steps.push({ ...verdict, commit });
-    else if (branchRise < verdict.rise / 2) this.ranges.push({ ...verdict, why: 'merge' });
+  /** A merge commit is a step only if its branches cannot account for half of its rise. */
+  async #examineMerge(suspect: Suspect, wantedRise: number): Promise<number> {
+    const { commit, before } = suspect;
+    const branches: BranchAccount[] = [];
+    for (const tip of commit.parents) if (tip !== before) branches.push(await this.#examineBranch(tip, suspect, wantedRise));
+    const explained = sum(branches, (each) => each.explained);
+    if (explained > wantedRise - this.#minStep) return explained;
+    const verdict = await this.#instrument.judge(before, commit.id, explained === 0);
+    if (verdict.kind !== 'slower') return explained;
+    if (explained === 0 && sum(branches, (each) => each.possible) < verdict.rise / 2) this.steps.push({ ...verdict, commit });
+    else if (explained < verdict.rise / 2) this.ranges.push({ ...verdict, why: 'merge' });
     return verdict.rise;
+  }
+
+  async #examineBranch(tip: string, { commit: merge, before }: Suspect, wantedRise: number): Promise<BranchAccount> {
+    const fork = await this.#history.findFork(before, tip);
+    if (fork === tip) return { explained: 0, possible: 0 };
+    if (fork === undefined) return { explained: 0, possible: Infinity };
+    const only = await this.#findOnlyCommit(fork, tip);
+    const verdict = await this.#instrument.judge(fork, tip, only !== undefined);
+    if (verdict.kind === 'not slower') return { explained: 0, possible: verdict.maxRise };
+    if (verdict.kind !== 'slower') return { explained: 0, possible: Infinity };
+    const unexplained = { explained: 0, possible: verdict.rise };
+    if (verdict.rise < this.#minStep) return unexplained;
+    // The merge may have dropped the branch's change, or the main line may have had it before.
+    const mayBeLost = fork !== before || verdict.rise < wantedRise - this.#minStep;
+    if (mayBeLost && (await this.#instrument.probe(before, merge.id, LIMIT_SHARE * verdict.rise)) === 'below') return unexplained;
+    if (only === undefined) await this.explain(verdict);
+    else this.steps.push({ ...verdict, commit: only });
+    return { explained: verdict.rise, possible: 0 };
   }
 
   /** A branch of one commit needs no search, because the verdict on the branch is that on the commit and its parent. */

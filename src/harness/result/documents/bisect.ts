@@ -83,12 +83,12 @@ export const bisectSchema = z.strictObject({
     .string()
     .optional()
     .describe('The full id of the commit that caused the slowdown, or its largest step. Absent without an answer'),
-  figure: z.string().optional().describe('The id of the figure that was followed'),
+  figure: z.string().optional().describe('The id of the figure that was followed, or else the text of --figure'),
   ends: slowdown.optional().describe('The figure in GOOD and in BAD'),
   steps: z.array(step).describe('The commits that are worse than their parents, oldest first'),
   ranges: z.array(range).describe('Slowdowns whose commit is unknown'),
   others: z.array(z.string()).describe('Ids of further figures that were seen to be worse in BAD. --figure follows one of them'),
-  reasons: z.array(z.string()).describe('Why the two ends could not be compared'),
+  reasons: z.array(z.string()).describe('Why the two ends could not be compared, or what their comparison has missed'),
   warnings: z.array(z.string()).describe("The gate's warnings on the two ends"),
   comparisons: z.array(comparison).describe('All comparisons after that of the two ends, in their order'),
   questions: z.array(question).describe('The question of the command with its answer, from which the exit code follows'),

@@ -77,7 +77,7 @@ export class MadeUpHistory implements SearchHistory {
           while (rounds.length < stage) rounds.push(play());
           const { verdict, estimate } = judgeRerun(rounds);
           if (verdict === 'slower') return { kind: 'slower', from, to, rise: estimate?.estimate ?? 0, evidence: undefined };
-          if (verdict !== 'undecided') return { kind: 'not slower' };
+          if (verdict !== 'undecided') return { kind: 'not slower', maxRise: estimate?.high ?? 0 };
         }
         return { kind: 'undecided' };
       },

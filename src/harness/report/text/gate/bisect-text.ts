@@ -85,11 +85,11 @@ function describeOutcome({ status, commit, steps, exit }: Bisect): Block {
 
 function describeStep(step: BisectStep): Item {
   const merge = step.isMerge
-    ? ['The merged branch is not worse by itself, so the cause is the merge or its combination of changes.']
+    ? ['The merged branch by itself does not explain that, so the cause is the merge or its combination of changes.']
     : [];
   return {
     text: nameCommit(step),
-    body: phrase`${describeSlowdown(step.change)}, beside its parent ${shorten(step.parent)}`,
+    body: phrase`Beside its parent ${shorten(step.parent)}, ${describeSlowdown(step.change)}`,
     paragraphs: [...listCauses(step.change), ...merge],
   };
 }
@@ -107,8 +107,9 @@ function describeRange({ from, to, why, commits, change }: BisectRange, { compar
 }
 
 function describeSlowdown(change: BisectChange): Phrase {
-  const interval = 'row' in change && change.row.type === 'timed' ? intervalText(change.row.first) : '–';
-  return [changeSentence(toChange(change)), interval === '–' ? '' : `, interval ${interval}`];
+  if (!('row' in change) || change.row.type !== 'timed') return changeSentence(toChange(change));
+  const interval = intervalText(change.row.first);
+  return [changeSentence({ ...toChange(change), causes: [] }), interval === '–' ? '' : `, interval ${interval}`];
 }
 
 /** Returns the causes that the sentence of the change does not name. */
@@ -119,7 +120,7 @@ function listCauses(change: BisectChange): Phrase[] {
   const functions = grown.map(
     ({ name, base, head }) => phrase`${quoteName(name)} ${formatNanoseconds(base)} → ${formatNanoseconds(head)}`,
   );
-  const causes = [...(row.causes ?? []).slice(1).map(causePhrase), ...functions].slice(0, MAX_CAUSES);
+  const causes = [...(row.causes ?? []).slice(row.type === 'timed' ? 0 : 1).map(causePhrase), ...functions].slice(0, MAX_CAUSES);
   return row.edited === true ? [...causes, 'The benchmark itself was edited.'] : causes;
 }
 
