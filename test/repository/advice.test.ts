@@ -12,6 +12,7 @@ const HARNESS = join(ROOT, 'src/harness');
 /** The commands that print the sentences of a folder. The first match counts. */
 const READERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/resilience/, ['resilience']],
+  [/bisect/, ['bisect']],
   [/^explore\/hunt\//, ['hunt']],
   [/(^|\/)gate([/.]|-questions)/, ['gate']],
   [/^workloads\/grpc\//, ['grpc']],
