@@ -30,6 +30,7 @@ describe('a series', () => {
     const [series] = trends.series;
     expect(series?.points.map(({ id }) => id)).toEqual(step.map((_, day) => `day-${day}`));
     expect(series?.changes).toEqual([{ at: 12, p: 0.001, ratio: expect.closeTo(1.4, 1) }]);
+    expect(series?.source).toEqual({ kind: 'microbenchmark', name: 'a/b' });
     expect(series?.band?.points).toBe(12);
     expect(series?.band?.low).toBeGreaterThan(600);
     expect(series?.band?.low).toBeLessThan(700);

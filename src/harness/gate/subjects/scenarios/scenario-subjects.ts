@@ -72,7 +72,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     compared.push(outcome);
     counted.push(...subjects);
     if (!experiment.hasRounds) await experiment[Symbol.asyncDispose]();
-    else for (const note of describeFailedCounts(subjects, scenarios, rules)) onNote(note);
+    else if (context.search === undefined) for (const note of describeFailedCounts(subjects, scenarios, rules)) onNote(note);
   }
   const experiments = compared.map(({ experiment }) => experiment);
   return {

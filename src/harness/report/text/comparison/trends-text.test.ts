@@ -67,6 +67,13 @@ test.each([72, 110])('in %d columns', async (width) => {
   await expect(text).toMatchFileSnapshot(`../testing/trends-${width}.txt`);
 });
 
+test('a rise between two commits comes with the command that finds its commit', () => {
+  const source = { kind: 'microbenchmark', name: 'actor/ask' } as const;
+  const withSource = trends().series.map((each) => ({ ...each, source }));
+  const text = renderTrends(trends({ series: withSource }), { colour: false, width: 100 });
+  expect(text).toContain('windtunnel bisect abcdef300..abcdef400 --filter actor/ask');
+});
+
 test('colours change nothing but the colour', () => {
   const coloured = renderTrends(trends(), { colour: true, width: 100 });
   expect(coloured).toContain('\u001b[33mchanged?\u001b[39m');
