@@ -21,8 +21,8 @@ import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
 
 const OPTIONS = {
   figure: {
-    placeholder: 'TEXT',
-    description: "follow the figure whose id contains this text: 'GET /orders p50'",
+    placeholder: 'PATTERN',
+    description: "follow the figure whose id contains it: 'GET /orders p50'",
     defaultText: 'the one that got worse; a count before a time',
   },
   ...SUBJECT_OPTIONS,
