@@ -1,17 +1,17 @@
 // Gives each variant a folder to run in, and its environment. The user's project is never written to.
 
-import { existsSync, mkdtempSync } from 'node:fs';
-import { cp, mkdir } from 'node:fs/promises';
+import { mkdtempSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { copyFolder } from '../../runtime/copy-folder.ts';
 import { isWithin, realPath } from '../../runtime/real-path.ts';
 import { environmentForTree, findRepositoryRoot } from '../../runtime/tree-path.ts';
-import { shareHeadSuites } from '../gate/subjects/benchmarks/head-suites.ts';
+import { chooseLentFiles, lendFiles } from '../gate/bisect/lend-files.ts';
 import { runInSandbox } from '../gate/trees/run-in-sandbox.ts';
 import { TreeError } from '../gate/trees/run-in-tree.ts';
-import { prepareTrees, type Tree } from '../gate/trees/trees.ts';
+import { prepareTrees, type Tree, type Trees } from '../gate/trees/trees.ts';
 import { makeScratchFolder, removeScratchFolder } from '../systems/sandbox/files/scratch-folder.ts';
 import { predictGaps } from '../systems/sandbox/machine-support.ts';
 import { TREE_POLICY } from '../systems/sandbox/policy.ts';
@@ -123,15 +123,17 @@ async function copyProject(context: PlaceContext): Promise<Place> {
 
 /** Every commit gets the benchmarks and loads of the working tree, so that only the code differs. */
 async function checkOutCommit(commit: string, context: PlaceContext): Promise<Place> {
-  const { checkout, patterns, loadFiles, loadedScenarios: scenarios } = context;
+  const { loadFiles, loadedScenarios: scenarios } = context;
   // BASE says which packages the user's own environment has. It is never run, so the notes on comparing with it do not apply.
   const options = { ...context, scenarios, base: 'HEAD', head: commit, prepare: undefined, onNote: () => {}, skipsBase: true };
-  const trees = await prepareTrees(options, context.cleanup);
-  const { folder, project } = trees.head;
-  await shareHeadSuites({ base: project, head: checkout }, patterns);
-  for (const file of loadFiles.map(realPath))
-    if (isWithin(trees.checkout, file) && existsSync(file)) await cp(file, join(folder, relative(trees.checkout, file)));
-  return { folder, project, checkout: trees.checkout };
+  const beforeInstall = async ({ checkout: root, head }: Trees): Promise<void> => {
+    const lent = await chooseLentFiles({ ...context, root, sharesSuites: true, inGood: new Set() });
+    const loads = loadFiles.map(realPath).filter((file) => isWithin(root, file));
+    const benchmarks = [...lent.benchmarks, ...loads.map((file) => relative(root, file))];
+    await lendFiles({ ...lent, benchmarks }, root, head.folder);
+  };
+  const { head, checkout } = await prepareTrees({ ...options, beforeInstall }, context.cleanup);
+  return { folder: head.folder, project: head.project, checkout };
 }
 
 /** Installs the variant's versions, and runs --prepare with them. @throws TreeError */
