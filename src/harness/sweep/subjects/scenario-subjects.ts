@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { environmentForTree } from '../../../runtime/tree-path.ts';
-import { runInChild } from '../../run/run-file.ts';
+import { listPrintedNotes, runInChild } from '../../run/run-file.ts';
 import type { SweptScenario } from '../sweep-options.ts';
 import { readRunOfVariant, type ScenarioMeasure } from './run-reading.ts';
 import { failureOf, type SubjectContext, type SweepSubject } from './sweep-subject.ts';
@@ -25,6 +25,7 @@ export function listScenarioSubjects(context: SubjectContext): SweepSubject[] {
 function makeSubject({ name, args, runMs }: SweptScenario, position: number, context: SubjectContext): SweepSubject {
   const { sides, findsMaxRate, resultFolder, seed, clock, signal } = context;
   let measure: ScenarioMeasure | undefined = findsMaxRate ? 'highest rate' : undefined;
+  const printed = new Set<string>();
   return {
     figure: { kind: 'scenario', name, measure: measure ?? 'mean', unit: 'ms', better: 'lower' },
     looks: findsMaxRate ? SEARCH_LOOKS : LOOKS,
@@ -43,6 +44,12 @@ function makeSubject({ name, args, runMs }: SweptScenario, position: number, con
         clock,
         signal,
       });
+      // A note may say that the system writes to a server outside the run. Later rounds would only repeat it with other numbers.
+      const notes = round === 0 ? [...listPrintedNotes(run), ...(run.result?.scenarios[0]?.notes ?? [])] : [];
+      for (const note of notes) {
+        if (!printed.has(note)) context.onNote(note);
+        printed.add(note);
+      }
       if (run.problem !== undefined) {
         signal.throwIfAborted();
         return [failureOf(side, run.problem)];
