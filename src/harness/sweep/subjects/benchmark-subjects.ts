@@ -16,8 +16,8 @@ import { failureOf, type FigureReading, type SubjectContext, type SweepSubject }
 
 const LOOKS = [5, 10, 20];
 
-/** Measured time of one paired round of a quick benchmark, on two cores. */
-const PAIR_MS = 900;
+/** Time of one paired round on two cores: a second for a benchmark that needs no warm-up, and up to four for others. */
+const PAIR_MS = 2_000;
 
 /** The program that times a benchmark uses syntax that older versions lack. */
 const MIN_NODE = 24;
@@ -148,7 +148,7 @@ class BenchmarkSubject implements SweepSubject {
         names: { base: inBase.key, head: inHead.key },
         edited: false,
       },
-      { projects: pairSides(base, head), injection: undefined },
+      { projects: pairSides(base, head), injection: undefined, warmsUpFully: true },
     );
   }
 

@@ -12,6 +12,7 @@ import { meanOf } from '../../../../runtime/sum.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 import { StallWatch } from './stall-watch.ts';
+import { withWarmUp } from './warm-up-length.ts';
 import { nameBenchmarkRow } from './benchmark-rows.ts';
 
 export interface BenchmarkExperimentOptions {
@@ -21,6 +22,8 @@ export interface BenchmarkExperimentOptions {
   readonly leastChange?: number | undefined;
   /** See `Experiment`. */
   readonly trialRatio?: number | undefined;
+  /** Whether the rounds warm up for as long as a trial needs to reach the final speed. */
+  readonly warmsUpFully?: boolean;
   /** Receives the samples of every round, so that they can be judged in other ways. */
   readonly onRound?: (which: RoundKind, samples: PairedSamples) => void;
 }
@@ -148,8 +151,8 @@ export class BenchmarkExperiment implements Experiment {
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
-    const { projects, injection, onRound } = this.#options;
-    this.#prepared ??= await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    const { onRound } = this.#options;
+    this.#prepared ??= await this.#prepare(surroundings);
     if (isLopsided(this.#prepared.pair)) return [await playLopsidedRound(this.#prepared.pair, surroundings)];
     const round = await playPairedRound(this.#prepared.pair, surroundings, this.#stalls.samplingMs);
     this.#stalls.record(round.samples);
@@ -159,5 +162,11 @@ export class BenchmarkExperiment implements Experiment {
       assert(Math.min(pair.base, pair.head) > 0, `${id} was nothing`);
       return pair;
     });
+  }
+
+  async #prepare(surroundings: Surroundings): Promise<PreparedBenchmark> {
+    const { projects, injection, warmsUpFully = false } = this.#options;
+    const prepared = await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    return warmsUpFully ? { ...prepared, pair: await withWarmUp(prepared.pair, surroundings) } : prepared;
   }
 }

@@ -63,7 +63,7 @@ async function prepare({ file, name, callsOthers }: Extract<BenchmarkCommand, { 
 }
 
 /** Warms the benchmark up. If `memoryAfter` is above 0, returns the bytes in use after exactly that many calls. */
-async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promise<number | undefined> {
+async function warm(calls: number, injected?: Injected, memoryAfter = 0, minMs = 0): Promise<number | undefined> {
   const startedMs = clock.now();
   const batches: { readonly endMs: number; readonly tookMs: number }[] = [];
   let [left, workedMs] = [memoryAfter, 0];
@@ -76,7 +76,7 @@ async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promis
     batches.push({ endMs: (workedMs += tookMs), tookMs });
     if (left > 0 && left <= calls) usedBytes = measureMemory();
     left -= calls;
-  } while (left > 0 || (clock.now() - startedMs < LONGEST_WARM_UP_MS && !isWarm(batches)));
+  } while (left > 0 || clock.now() - startedMs < minMs || (clock.now() - startedMs < LONGEST_WARM_UP_MS && !isWarm(batches)));
   helperTimeMs = watchHelperThreads();
   return usedBytes;
 }
@@ -257,7 +257,7 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
     case 'calibrate':
       return { is: 'calibrated', ...(await sizeOfSample()) };
     case 'warm':
-      return { is: 'warm', usedBytes: await warm(command.calls, command.injected, command.memoryAfter) };
+      return { is: 'warm', usedBytes: await warm(command.calls, command.injected, command.memoryAfter, command.minMs) };
     case 'check-work': {
       await warm(command.calls);
       const { nanoseconds } = await sample(command.calls, undefined);

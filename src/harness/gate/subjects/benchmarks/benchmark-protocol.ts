@@ -28,7 +28,13 @@ export type BenchmarkCommand =
   /** Finds the number of calls in a sample. */
   | { readonly do: 'calibrate' }
   /** Runs batches until their times are steady. Measures memory after `memoryAfter` calls. */
-  | { readonly do: 'warm'; readonly calls: number; readonly memoryAfter?: number; readonly injected?: Injected }
+  | {
+      readonly do: 'warm';
+      readonly calls: number;
+      readonly memoryAfter?: number;
+      readonly minMs?: number | undefined;
+      readonly injected?: Injected;
+    }
   /** Checks whether the benchmark does anything at all. */
   | { readonly do: 'check-work'; readonly calls: number }
   /** Does the work for these benchmarks of the file. */

@@ -28,7 +28,7 @@ export async function playLopsidedRound(pair: BenchmarkPair, surroundings: Surro
     cleanup.defer(() => process.close());
     const { file, name = pair.name, calls, sampleMs, injected } = pair[side];
     await process.ask({ do: 'prepare', file, name, callsOthers }, 'prepared');
-    if (sampleMs < SLOW_CALL_MS) await process.ask({ do: 'warm', calls }, 'warm');
+    if (sampleMs < SLOW_CALL_MS) await process.ask({ do: 'warm', calls, minMs: pair.warmUpMs }, 'warm');
     return (await process.ask({ do: 'sample', calls, ...(injected && { injected }) }, 'sampled')).sample.nanoseconds;
   };
   // Each side gets each core by chance, so that a busy core cannot always slow down HEAD.

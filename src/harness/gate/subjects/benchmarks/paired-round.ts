@@ -63,6 +63,8 @@ export interface BenchmarkPair extends Readonly<Record<Side, BenchmarkSide>> {
   readonly name: string;
   /** Whether the file's runner calls its other benchmarks once, because this one needs what they leave behind. */
   readonly callsOthers?: boolean;
+  /** Minimum warm-up of each side. Default: until the benchmark stops getting faster for a moment. */
+  readonly warmUpMs?: number;
 }
 
 /** Each side's samples in nanoseconds per operation, in the order in which they were taken. */
@@ -108,7 +110,7 @@ export async function playPairedRound(
     processes.set(side, process);
     await process.ask({ do: 'prepare', file: pair[side].file, name: pair[side].name ?? name, callsOthers }, 'prepared');
     const before = await process.ask({ do: 'measure-memory' }, 'memory');
-    const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
+    const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter, minMs: pair.warmUpMs }, 'warm');
     held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });
     return process;
   };
