@@ -7,7 +7,6 @@ import type { Bisect } from '../../harness/result/documents/bisect.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { parseDuration } from '../../runtime/duration.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { choice, type CommandDefinition, flag, type OptionSpecs, text } from '../command.ts';
@@ -16,6 +15,7 @@ import { GATE_OPTIONS, SUBJECT_OPTIONS } from '../gate/gate-options.ts';
 import { gateProgress } from '../gate/gate-progress.ts';
 import { loadSubjects } from '../gate/load-subjects.ts';
 import { readMinChange } from '../gate/min-change.ts';
+import { readBudgetMs } from '../gate/read-budget.ts';
 import { readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
 
@@ -72,9 +72,7 @@ Examples:
       options: { ...given.options, json: undefined },
       typed: (given.typed ?? []).filter(({ name }) => name !== 'json'),
     };
-    const budget = text(given, 'budget');
-    const budgetMs = budget === undefined ? undefined : parseDuration(budget);
-    if (budgetMs === 0) throw new UsageError('--budget must be above 0');
+    const budgetMs = readBudgetMs(given);
     const shareSuites = choice(given, 'suites', ['own', 'head'], 'own') === 'head';
     const inputs = await readGateInputs(invocation, 'bisect starts the system of each commit');
     const minChange = readMinChange(text(given, 'min-change'), inputs);

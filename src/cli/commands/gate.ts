@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { parseDuration } from '../../runtime/duration.ts';
 import { runGate } from '../../harness/gate/gate.ts';
 import type { GateOutcome } from '../../harness/gate/prepared-gate.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
@@ -18,6 +17,7 @@ import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { gateProgress } from '../gate/gate-progress.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
 import { loadSubjects } from '../gate/load-subjects.ts';
+import { readBudgetMs } from '../gate/read-budget.ts';
 import { readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
 import { printCoverage } from '../../harness/inputs/load-inputs.ts';
@@ -115,9 +115,7 @@ Examples:
     if (base === undefined || base === '')
       throw new UsageError('gate needs --base REF, the commit to compare with, such as --base main');
     const reports = await readGateReports(invocation);
-    const budget = text(invocation, 'budget');
-    const budgetMs = budget === undefined ? undefined : parseDuration(budget);
-    if (budgetMs === 0) throw new UsageError('--budget must be above 0');
+    const budgetMs = readBudgetMs(invocation);
     const injection = injectionOf(invocation);
     const instructions = flag(invocation, 'instructions');
     if (instructions && injection !== undefined && injection.kind !== 'work')

@@ -14,7 +14,6 @@ import { combineSettings, parseSettings, type Setting, toCommitSetting } from '.
 import { known } from '../../runtime/assert.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { parseDuration } from '../../runtime/duration.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { freshSeed } from '../../runtime/random.ts';
@@ -22,6 +21,7 @@ import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { choice, type CommandDefinition, list, text, wholeNumber } from '../command.ts';
 import { FORMATS, type SubjectInvocation } from '../gate/gate-options.ts';
 import { gateProgress } from '../gate/gate-progress.ts';
+import { readBudgetMs } from '../gate/read-budget.ts';
 import { hasScenario, readGateInputs, subjectsOf } from '../gate/read-subjects.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE } from '../inputs/input-options.ts';
 import { refuseTests } from '../inputs/read-tests.ts';
@@ -128,13 +128,6 @@ async function readSettings(invocation: SweepInvocation): Promise<Setting[]> {
   if (settings.length === 0)
     throw new UsageError('sweep needs variants: give --vary, such as --vary POOL=1,3,10, or --commits A..B');
   return settings;
-}
-
-function readBudgetMs(invocation: SweepInvocation): number | undefined {
-  const budget = text(invocation, 'budget');
-  const budgetMs = budget === undefined ? undefined : parseDuration(budget);
-  if (budgetMs === 0) throw new UsageError('--budget must be above 0');
-  return budgetMs;
 }
 
 /** The table is printed even if the disk is full. Resolves with the exit code. */
