@@ -43,7 +43,12 @@ test.each([
   [EXIT.invalid, 'undecided'],
   [EXIT.configuration, 'error'],
 ])('the exit code %d is the problem %s', (code, kind) => {
-  expect(read({}, code).problem).toEqual({ kind, reason: 'why' });
+  expect(read({ failures: [] }, code).problem).toEqual({ kind, reason: 'why' });
+});
+
+test('a broken threshold comes with the most frequent error', () => {
+  const failures = [{ code: 'deadline-exceeded' }, { code: 'HTTP_503' }];
+  expect(read({ failures }, EXIT.thresholds).problem.reason).toBe('why; the most frequent error is deadline-exceeded');
 });
 
 test('a highest rate that the generator has limited has no upper bound', () => {

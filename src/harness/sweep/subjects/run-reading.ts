@@ -38,6 +38,8 @@ function findProblem({ exit, scenarios: [scenario] }: Run): VariantProblem | und
   const reason = kind === 'error' ? scenario?.statusReason : undefined;
   const prefix = `${scenario?.name}: `;
   const sentences = exit.reasons.map((each) => (each.startsWith(prefix) ? each.slice(prefix.length) : each));
+  const [commonest] = scenario?.failures ?? [];
+  if (kind === 'thresholds' && commonest !== undefined) sentences.push(`the most frequent error is ${commonest.code}`);
   return { kind, reason: reason ?? sentences.join('; ') };
 }
 
