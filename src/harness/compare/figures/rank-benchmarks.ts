@@ -14,7 +14,7 @@ export type Standing = 'fastest' | 'slower' | 'within noise' | 'unsettled';
 
 export interface RankedBenchmark {
   readonly benchmark: Microbenchmark;
-  /** Its time divided by that of the first. */
+  /** The benchmark's time divided by that of the group's first. */
   readonly factor: number;
   readonly standing: Standing;
 }

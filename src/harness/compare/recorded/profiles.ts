@@ -48,7 +48,8 @@ function pairServices(base: readonly string[], head: readonly string[]): Pick<Pr
 /** Another mix moves the shares of the same code. With the same set-up, only the code can have changed the mix. */
 function hasOtherMix(base: ScenarioResult, head: ScenarioResult): boolean {
   if (describeDifferences(base, head) === undefined) return false;
-  const [before, after] = [listRequestShares(base), listRequestShares(head)];
+  const before = listRequestShares(base);
+  const after = listRequestShares(head);
   return sum([...after], ([key, share]) => Math.max(0, share - (before.get(key) ?? 0))) > MAX_MOVED_SHARE;
 }
 

@@ -40,7 +40,7 @@ interface Scope {
   readonly groups: readonly string[];
   /** The number of calls of `bench` directly in it. */
   count: number;
-  /** Its benchmarks with the same arguments are compared. The key is the text of those arguments. */
+  /** Benchmarks with the same arguments are compared. The key is the text of those arguments. */
   readonly compared: Map<string, DeclaredGroup>;
 }
 
