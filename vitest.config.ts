@@ -36,7 +36,7 @@ const PACKAGES = '**/node_modules/**';
 const GENERATED = 'test/generated/*.test.ts';
 /** Generated applications in virtual time. .ci/run plays them beside the other long tests, at a low priority. */
 const SEEDS = 'test/generated/seeds.long.test.ts';
-/** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
+/** Need registries to which no other test has added kinds of its own, or a thread without other tests' connections and responses. */
 const ALONE = [
   'test/repository/kinds.test.ts',
   'test/repository/releases.test.ts',
@@ -44,6 +44,7 @@ const ALONE = [
   'src/harness/workloads/registry.test.ts',
   'src/harness/scenario/validate.test.ts',
   'src/harness/workloads/http/decoding.test.ts',
+  'src/harness/load/generators/outside-connections.test.ts',
 ];
 /** Long tests that compare times, as the tutorial's thresholds do. They run last, when the others no longer disturb them. */
 const QUIET = [
