@@ -65,7 +65,7 @@ const OPTIONS = {
     parallel: {
       placeholder: 'N',
       description: 'run at most this many tests side by side, each on a system of its own',
-      defaultText: 'three for each core, or 1 if two systems would share something',
+      defaultText: 'up to three for each core and 8 in all, or 1 if two systems would share something',
     },
   }),
   ...grouped('Verdict', {

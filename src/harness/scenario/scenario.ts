@@ -109,8 +109,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** A sentence or two: what the scenario tests, and which result to expect. */
   readonly description: string;
   /**
-   * The system under test, from `processes`, `containers`, `compose`, `external`, `kubernetes`, `reference` or `etcd`.
-   * Default `reference()`.
+   * The system under test, from `processes`, `containers`, `compose`, `procfile`, `external`, `kubernetes`, `reference` or
+   * `etcd`. Default `reference()`.
    * @remarks The command line may replace it with --target.
    */
   readonly system?: System;

@@ -35,8 +35,8 @@ export interface HttpAnswer {
  *
  * A response with an unexpected status fails the request, with an error code such as HTTP_503.
  *
- * Failed requests are not retried. The only exception is a GET or HEAD, which is retried once if the server closed an idle
- * connection before the request arrived.
+ * A failed request is not retried, except after the server has closed an idle connection or refused an HTTP/2 stream: see
+ * docs/reference/requests.md.
  * @remarks Windtunnel also records whether a failed request may have changed data on the server. It assumes that this
  * is possible after a timeout, a broken connection, or a 5xx status other than 501, 503 and 505. It assumes that
  * nothing changed after any other status, if no connection was made, or if the request was a GET or HEAD.

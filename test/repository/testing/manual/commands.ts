@@ -131,7 +131,8 @@ function byGroup<T extends Pick<Flag, 'group'>>(flags: readonly T[]): [string, T
 function rowOf(name: string, spec: OptionSpec): string[] {
   const { short, placeholder, valueIfMatches, multiple, description, defaultText = '' } = spec;
   const value = valueIfMatches === undefined ? ` ${placeholder}` : ` [${placeholder}]`;
-  const flag = code(`--${name}${placeholder === undefined ? '' : value}${multiple === true ? '...' : ''}`);
+  const dots = value.endsWith('...') ? ' ...' : '...';
+  const flag = code(`--${name}${placeholder === undefined ? '' : value}${multiple === true ? dots : ''}`);
   return [short === undefined ? flag : `${code(`-${short}`)}, ${flag}`, prose(defaultText), prose(linkToPages(description))];
 }
 

@@ -110,11 +110,11 @@ export class OptionTables {
     return found;
   }
 
-  /** Leaves out inherited fields. */
+  /** Leaves out inherited fields, unless the type gives them another meaning or default. */
   #fieldRows(type: Type): FieldRow[] {
     const source = this.#source;
-    const inherited = new Set(source.fieldsOf(this.#basesOf(type)).map(({ name }) => name));
-    const own = source.fieldsOf([type]).filter(({ name }) => !inherited.has(name));
+    const inherited = new Map(source.fieldsOf(this.#basesOf(type)).map(({ name, comment }) => [name, comment]));
+    const own = source.fieldsOf([type]).filter(({ name, comment }) => inherited.get(name) !== comment);
     return own.map((field) => {
       const { name, types, isOptional, comment } = field;
       const owner = source.interfaceOf(type) ?? '';

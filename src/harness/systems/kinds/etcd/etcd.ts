@@ -18,8 +18,8 @@ export interface Etcd extends EtcdOptions {
 }
 
 /**
- * Starts an etcd v3 cluster with etcd's default settings. You can run every correctness workload against it, except those that
- * need SQL.
+ * Starts an etcd v3 cluster with etcd's default settings. Every checked workload has a built-in client for it, except `log` and
+ * `lock`.
  * @example
  * ```ts
  * import { etcd } from '@windtunnel/harness/scenario';
