@@ -1,7 +1,7 @@
 // The generated parts of docs/reference/cli.md.
 
 import type { Command, OptionSpec } from '../../../../src/cli/command.ts';
-import { blocks, code, groupedTable, linkTo, linkToHeading, prose, sentence, table } from './markdown.ts';
+import { blocks, code, groupedTable, linkTo, linkToHeading, prose, sentence } from './markdown.ts';
 
 /** One flag, as a command declares it. */
 interface Flag {
@@ -19,10 +19,18 @@ interface SharedFlag extends Omit<Flag, 'command'> {
 /** The group of flags that name none. */
 const NO_GROUP = 'Options';
 
-/** Passages that `--help` needs in full, but that another page of the reference has too. */
+/** Passages that `--help` needs in full, but that the top of cli.md or another page of the reference has too. */
 const ON_OTHER_PAGES: readonly (readonly [passage: RegExp, link: string])[] = [
-  [/^SYSTEM is compose files[^]*?API_PASSWORD\./m, 'docs/reference/inputs.md describes SYSTEM and its load.'],
-  [/^Models, and their functions:(?:\n .*)+/m, 'docs/reference/histories.md also lists the models and their functions.'],
+  [/; may be repeated/, ''],
+  [/Formats: Go, .*/, 'docs/reference/benchmarks.md lists the formats'],
+  [/An entry applies only until it is merged,[^]*?does\snot\./, 'docs/reference/pull-requests.md says when an entry applies.'],
+  [/Such an entry never expires,[^]*?is\smerged\./, ''],
+  [/It fails if a time, rate or size[^]*?code\sis\s96\./, 'docs/reference/benchmarks.md has the limits.'],
+  [/Every\srun\salso\smeasures[^]*?slower\scode\.\s/, ''],
+  [/Supported\sformats\sare[^]*?to\swrite\sone\./, 'docs/reference/histories.md describes the formats and models.'],
+  [/Scenarios\sof\sWindtunnel's\sbuilt-in[^]*?or\sbenchmark\./, ''],
+  [/^SYSTEM is compose files[^]*?API_PASSWORD\./m, ''],
+  [/^Models, and their functions:(?:\n .*)+/m, ''],
   [
     /^Each commit is checked out into[^]*?to\sthe\snext\swrite\./m,
     'docs/reference/benchmarks.md has the rules for verdicts, affected benchmarks, mean times, memory, counted instructions and services.',
@@ -49,16 +57,20 @@ const ONLY_IN_HELP: readonly RegExp[] = [
   /^The image contains your installed versions /,
   /^The first start pulls three images /,
   /^With a system and a load, init writes /,
+  /^A hunt runs the load again /,
+  /^Deterministic counts \(/,
+  /^Compares GOOD and BAD as the gate does,/,
+  /^While the stack runs,/,
+  /^SYSTEM may also be a built-in scenario /,
+  /^--tls makes certificates /,
+  /^A parameter that looks like a number /,
 ];
 
 export function commandParts(commands: readonly Command[]): Record<string, string> {
   const [ours, users] = [commands.filter(({ internal }) => internal), commands.filter(({ internal }) => !internal)];
   const shared = findSharedFlags(users);
   return {
-    overview: table(
-      ['command', 'what it does'],
-      users.map(({ name, summary }) => [linkTo(name), prose(summary)]),
-    ),
+    overview: `The commands are ${users.map(({ name }) => linkTo(name)).join(', ')}.`,
     commands: blocks(...users.map((command) => commandSection(command, '##', shared)), sharedSection(shared)),
     internal: blocks(...ours.map((command) => commandSection(command, '###', []))),
   };
@@ -147,7 +159,7 @@ function notesOf(notes: string): string[] {
     examples.push(...(lines.match(/^ +[^ #].*/gm) ?? []));
     return '';
   });
-  const paragraphs: string[] = rest.match(/(?:^ .*\n?)+|(?:^\S.*\n?)+/gm) ?? [];
+  const paragraphs: string[] = rest.replaceAll(/^ (?=\S)/gm, '').match(/(?:^ .*\n?)+|(?:^\S.*\n?)+/gm) ?? [];
   const shown = paragraphs.filter((paragraph) => !ONLY_IN_HELP.some((start) => start.test(paragraph)));
   return [...shown, ...examples.slice(0, 1)].map((block) => {
     if (!block.startsWith(' ')) return prose(block);

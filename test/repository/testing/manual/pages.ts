@@ -26,6 +26,8 @@ const THRESHOLDS = 'src/harness/scenario/thresholds.ts';
 type Parts = Record<string, string>;
 
 const SUBJECTS = { members: 'members', member: 'one member', links: 'traffic' };
+/** The parts of a request's time that only the reference cluster has. */
+const CLUSTER_PARTS = /^(?:server|mailbox|append|fsync|peer .*|quorum|apply|read.*)$/;
 const VICTIMS: readonly string[] = ['target', 'links', 'between'];
 
 export class Pages {
@@ -52,7 +54,7 @@ export class Pages {
     const own = [...this.#tables.usedBy(rows)].flatMap(([name, type]) => (ofWorkloads.has(name) ? [] : [type]));
     const types = [...ofWorkloads.keys()].reduce(
       (text, name) => text.replaceAll(linkTo(name), linkTo(name).replace('(#', '(workloads.md#')),
-      blocks(...this.#interfaces(own, '###')),
+      blocks(...this.#interfaces(own, '###', [...ofWorkloads.values()])),
     );
     const clients = workloads.map((section) => ({
       ...section,
@@ -260,7 +262,12 @@ export class Pages {
   }
 
   glossary(): Parts {
-    return { parts: table(['part', 'time spent'], Object.entries(MEANINGS)) };
+    const all = Object.entries(MEANINGS);
+    const isOfCluster = ([part]: readonly string[]): boolean => CLUSTER_PARTS.test(part ?? '');
+    const names = all.filter(isOfCluster).map(([part]) => `*${part}*`);
+    const general = all.filter((each) => !isOfCluster(each));
+    const others = `The reference cluster also has ${names.join(', ')}, which the HTML report explains.`;
+    return { parts: blocks(table(['part', 'time spent'], general), others) };
   }
 
   #workloadSections(): Section[] {
