@@ -34,7 +34,10 @@ export interface Operation {
   readonly calledNs: number;
   /** Time of the completion. NaN if none was recorded. */
   readonly returnedNs: number;
-  /** Set for a final read: one that runs after the load, when the system has had time to converge. */
+  /**
+   * Set for a final read.
+   * @remarks That read runs after the load, when the system has had time to converge.
+   */
   readonly isFinal?: true;
   /** Set for an operation on a lock, if the run has closed the holder's client since the holder's last operation. */
   readonly isClosed?: true;

@@ -10,10 +10,7 @@ export interface TeardownContext extends SetupContext, Pick<FlowContext, 'setup'
 
 /** The object that the scenario's `verify` function receives. */
 export interface VerifyContext extends TeardownContext {
-  /**
-   * Records whether a rule holds, and returns that. `details` is text or data for the report, such as the orders that break the
-   * rule.
-   */
+  /** Records whether a rule holds, and returns that. `details` is text or data for the report. */
   readonly check: (name: string, holds: unknown, details?: unknown) => boolean;
   /** Returns the values that flows have passed to `acknowledge` under this name, in all generators and agents. Throws if there are none. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the flow knows what they are.

@@ -11,12 +11,12 @@ export interface ResilienceOptions<Kind extends string = never> {
   readonly optional?: readonly string[];
   /**
    * Known weaknesses that do not fail the command: 'hangs', 'hangs:db', 'hangs:api:db:silent' or 'hangs:db=GET /orders'.
-   * 'untested:db:reset' and 'untested=GET /orders' allow a failure or an operation to stay undecided.
+   * @remarks 'untested:db:reset' and 'untested=GET /orders' allow a failure or an operation to stay undecided.
    */
   readonly accept?: readonly string[];
   /**
-   * Failure tests of your own by name, each with its faults. The command chooses when the first fault begins, and `at` sets how
-   * much later the others do.
+   * Failure tests of your own by name, each with its faults.
+   * @remarks The command chooses when the first fault begins, and `at` sets how much later the others do.
    */
   readonly rows?: Readonly<Record<string, readonly Fault<Kind>[]>>;
 }

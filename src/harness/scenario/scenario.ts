@@ -125,8 +125,9 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly operationTimeout?: Duration;
   /**
    * First part of the load, with separate statistics. '0s' turns off all warm-ups, to measure a cold start. Times and rates
-   * exclude the warm-up, but its failures count. Default '2s'. The default is shortened so that at least half of every load is
-   * measured, and all of a load with a number of iterations.
+   * exclude the warm-up, but its failures count. Default '2s'. The default is shorter for short loads.
+   * @remarks The default is shortened so that at least half of every load is measured, and all of a load with a number of
+   * iterations.
    */
   readonly warmup?: Duration;
   /**
@@ -140,13 +141,14 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** One or more loads by name, like k6's `scenarios`. See docs/reference/executors.md. */
   readonly loads: Readonly<Record<string, Load<Executor>>>;
   /**
-   * Runs once before all loads, however many generators and agents there are. The result must be plain data. The loads' functions
-   * get a copy of the result in `setup`. If this function throws, no load begins.
+   * Runs once before all loads. The result must be plain data, of which the loads' functions get a copy in `setup`.
+   * @remarks It runs once however many generators and agents there are. If it throws, no load begins.
    */
   readonly setup?: (context: SetupContext) => unknown;
   /**
-   * Checks business rules after the loads and the recovery. It is repeated until its checks and assertions hold, or
-   * `convergeWithin` is over. A rule that does not hold then is a violation. See docs/guides/correctness.md.
+   * Checks business rules after the loads and the recovery. See docs/guides/correctness.md.
+   * @remarks It is repeated until its checks and assertions hold, or `convergeWithin` is over. A rule that does not hold then is
+   * a violation.
    */
   readonly verify?: (context: VerifyContext) => unknown;
   /** How long `verify` is repeated, while the system finishes its work. Default '10s'. */
@@ -167,16 +169,17 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** Looks for the highest rate that the system sustains. */
   readonly saturation?: Saturation;
   /**
-   * Limits in k6's grammar: { 'response_time{phase:recovery}': ['p(99)<500'] }. Times are in
-   * milliseconds, shares from 0 to 1. docs/reference/thresholds.md lists the metrics and tags.
+   * Limits in k6's grammar: { 'response_time{phase:recovery}': ['p(99)<500'] }. docs/reference/thresholds.md lists the metrics
+   * and tags.
+   * @remarks Times are in milliseconds, shares from 0 to 1.
    */
   readonly thresholds?: Readonly<Record<string, readonly ThresholdInput[]>>;
   /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
   /**
-   * The passes of `windtunnel run`. 'both' surveys each route on one fresh system, and times the load on another, over direct
-   * connections. 'survey' and 'timed' make only that pass. 'combined' starts one system, whose links read calls while it is
-   * timed. Default 'combined'.
+   * The passes of `windtunnel run`. They mean the same as with --passes. Default 'combined'.
+   * @remarks 'both' surveys each route on one fresh system, and times the load on another, over direct connections. 'survey' and
+   * 'timed' make only that pass. 'combined' starts one system, whose links read calls while it is timed.
    */
   readonly passes?: 'both' | 'survey' | 'timed' | 'combined';
   /**

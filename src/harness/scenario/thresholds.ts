@@ -116,14 +116,15 @@ export const METRICS = {
   /** Milliseconds from a fault's end until p99 was within 20 % of the baseline again. */
   recovered: OF_FAULTS,
   /**
-   * Metrics that members report, by `name` and labels. `max`, `min`, `avg` and `med` cover all samples. `count` and `rate` are
-   * the growth of a counter, in total and per second.
+   * Metrics that members report, by `name` and labels.
+   * @remarks `max`, `min`, `avg` and `med` cover all samples. `count` and `rate` are the growth of a counter, in total and per
+   * second.
    */
   metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase', 'fault'] },
   /**
-   * Queries and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. A
-   * count that is only known as a range is judged only if the whole range is on one side of the limit. See
+   * Queries and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. See
    * docs/reference/survey.md.
+   * @remarks A count that is only known as a range is judged only if the whole range is on one side of the limit.
    */
   calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },
   /** Milliseconds from the end of the load until its background work was done. See docs/reference/background-work.md. */

@@ -42,8 +42,9 @@ export type CheckFunction = (history: readonly CheckedOperation[]) => CheckAnswe
 
 /**
  * A sequential model describes how an object, such as a register, behaves when it executes one operation at a time. The
- * recorded operations pass the check (are linearizable) if they can be put in an order that the model allows, with each taking
- * effect between its call and its return. The operations on each key are checked separately.
+ * operations on each key must be linearizable under that model.
+ * @remarks They are if they can be put in an order that the model allows, with each taking effect between its call and its
+ * return.
  */
 export interface SequentialModel {
   /** The kind of the workload to check. Required if the loads have several checked kinds. */

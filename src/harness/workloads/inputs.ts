@@ -35,11 +35,20 @@ export interface IterationContext {
 export interface TlsOptions {
   /** PEM file of the certificate authorities to trust instead of the default ones, relative to the working directory. */
   readonly ca?: string;
-  /** PEM file of the client's certificate, relative to the working directory. */
+  /**
+   * PEM file of the client's certificate.
+   * @remarks The path is relative to the working directory.
+   */
   readonly cert?: string;
-  /** PEM file of the private key of the client's certificate, relative to the working directory. */
+  /**
+   * PEM file of the client's private key.
+   * @remarks The path is relative to the working directory.
+   */
   readonly key?: string;
-  /** PFX (PKCS #12) file with the client's certificate and key, instead of `cert` and `key`. Relative to the working directory. */
+  /**
+   * PFX (PKCS #12) file with the client's certificate and key, instead of `cert` and `key`.
+   * @remarks The path is relative to the working directory.
+   */
   readonly pfx?: string;
   /**
    * Passphrase of `key` or `pfx`.

@@ -13,8 +13,8 @@ export const lostResponse = defineFault({
   options: deferred(() => ({
     /**
      * What the caller sees, or a list of modes that take turns. 'reset': its connection is reset, or its stream in HTTP/2, and a
-     * gRPC call ends with UNAVAILABLE. 'timeout': nothing, until it gives up or the fault ends. In HTTP/2 it gets 504 or
-     * DEADLINE_EXCEEDED at once instead. Default 'reset'.
+     * gRPC call ends with UNAVAILABLE. 'timeout': nothing, until it gives up or the fault ends. Default 'reset'.
+     * @remarks In HTTP/2 it gets 504 or DEADLINE_EXCEEDED at once instead.
      */
     mode: oneOrList(oneOf('reset', 'timeout'), "'reset' or 'timeout'").default('reset'),
     ...REQUEST_OPTIONS,

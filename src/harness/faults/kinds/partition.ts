@@ -22,11 +22,10 @@ export const partition = defineNetworkFault({
     /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
     /**
-     * Divides the members of one service, as in Jepsen. `halves`: at random, with a bare majority
-     * on one side. `majority`, `minority`: the same, with the leader on that side.
-     * `isolate-leader`: the leader alone. `majorities-ring`: each member reaches a different
-     * majority (4 members at least). `bridge`: only one member reaches both sides. `one-way`: the
-     * target hears the others, but they do not hear it; `direction` reverses that.
+     * Divides the members of one service, as in Jepsen. `halves`: at random, with a bare majority on one side. `majority`,
+     * `minority`: the same, with the leader on that side. `isolate-leader`: the leader alone. `majorities-ring`: each member
+     * reaches a different majority (4 members at least). `bridge`: only one member reaches both sides. `one-way`: the target
+     * hears the others, but they do not hear it.
      */
     shape: oneOf(...SHAPES).optional(),
     /** The service that a shape divides, if there are several. */

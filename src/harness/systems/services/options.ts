@@ -4,7 +4,10 @@ import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
 import { aFunction, duration, integer, matching, oneOf, options, text } from '../../options/options.ts';
 
-/** Describes one instance of a service. Windtunnel passes this object to the service's callbacks, such as `env`. */
+/**
+ * Describes one instance of a service.
+ * @remarks Windtunnel passes this object to the service's callbacks, such as `env`.
+ */
 export interface Member {
   /** 'postgres' if its service has one member; 'api-1', 'api-2' if it has several. */
   readonly name: string;
@@ -28,9 +31,9 @@ export interface Member {
   /** Addresses of all other members of a service, except spare ones and those that have left. */
   readonly addresses: (service: string, port?: string) => readonly string[];
   /**
-   * Registers a cleanup function, to close a client that `ready` or `role` keeps open. The function is called once,
-   * when the run stops the system, and has 5 s to finish.
-   * @remarks If it fails, the run prints a warning.
+   * Registers a cleanup function, to close a client that `ready` or `role` keeps open.
+   * @remarks The function is called once, when the run stops the system, and has 5 s to finish. If it fails, the run prints a
+   * warning.
    */
   readonly onStop: (cleanUp: () => unknown) => void;
 }
@@ -82,8 +85,9 @@ export interface CommonService<M = Member> {
   /** Path of Prometheus metrics for the result, such as '/metrics'. */
   readonly metrics?: string;
   /**
-   * Port of `metrics`, as a number or a name from `ports`. With this option, `metrics` defaults to '/metrics'. Default: the
-   * further port that is called 'metrics', or else the main port.
+   * Port of `metrics`, as a number or a name from `ports`. Default: the further port that is called 'metrics', or else the main
+   * port.
+   * @remarks With this option, `metrics` defaults to '/metrics'.
    */
   readonly metricsPort?: number | string;
 }
@@ -94,8 +98,8 @@ export type RestartPolicy = (typeof RESTART_POLICIES)[number];
 export interface SupervisedService {
   /**
    * Whether a member that ends by itself is started again, as its supervisor would do. 'on-failure': unless its exit code is 0.
-   * An exit before the member is ready then counts as a part of its start. An exit after the member was ready still fails the
-   * run. Default 'no'.
+   * An exit after the member was ready still fails the run. Default 'no'.
+   * @remarks An exit before the member is ready then counts as a part of its start.
    */
   readonly restart?: RestartPolicy;
 }

@@ -19,7 +19,10 @@ export const append = defineWorkload({
   options: deferred(() => ({
     /** Number of lists in use at a time, 1 to 10,000. Default 10. */
     keys: integer(1, 10_000).default(10),
-    /** Relative weights, each >= 0, not all 0. Default { append: 1, read: 1 }. */
+    /**
+     * Relative weights. Default { append: 1, read: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({ append: notNegative().default(0), read: notNegative().default(0) }).default({ append: 1, read: 1 }),
     /** Number of appends after which a list is replaced by a new list, to keep reads small. 1 to 10,000. Default 50. */
     appendsPerKey: integer(1, 10_000).default(50),

@@ -25,7 +25,10 @@ export const bank = defineWorkload({
     initialBalance: integer(0, 1_000_000_000).default(100),
     /** Largest amount of one transfer, an integer >= 1. Default 5. */
     maxTransfer: integer(1, 1_000_000_000).default(5),
-    /** Relative weights, each >= 0, not all 0. Default { transfer: 4, read: 1 }. */
+    /**
+     * Relative weights. Default { transfer: 4, read: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({ transfer: notNegative().default(0), read: notNegative().default(0) }).default({ transfer: 4, read: 1 }),
     /**
      * Consistency model that the system promises. Default 'strict-serializable'.

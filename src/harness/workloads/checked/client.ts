@@ -2,9 +2,7 @@ import type { Random } from '../../../runtime/random.ts';
 import type { FlowHttp } from '../clients/inputs.ts';
 
 export interface ClientContext {
-  /**
-   * Returns host:port of a service's members, round-robin. Default: the last service, which also gets HTTP requests for a path.
-   */
+  /** Returns host:port of a service's members, round-robin. Default: the last service. */
   readonly address: (service?: string) => string;
   /** host:port of every member, by service. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
@@ -21,8 +19,8 @@ export interface ClientContext {
    */
   readonly member?: string | undefined;
   /**
-   * Id that distinguishes runs on a system that was already running. The id is '' if the system was started for the run. Keys get
-   * the id as a prefix automatically. Use the id in the names of sets, queues and counters.
+   * Id that distinguishes runs on a system that was already running. Use the id in the names of sets, queues and counters.
+   * @remarks The id is '' if the system was started for the run. Keys get the id as a prefix automatically.
    */
   readonly run: string;
   /** Seeded random numbers, so that a run can be repeated. */

@@ -28,7 +28,10 @@ export const counter = defineWorkload({
   options: deferred(() => ({
     /** Largest amount that one operation adds, 1 to 1,000,000. Default 5. */
     maxDelta: integer(1, 1_000_000).default(5),
-    /** Relative weights, each >= 0, not all 0. Default { add: 1, read: 1 }. */
+    /**
+     * Relative weights. Default { add: 1, read: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({ add: notNegative().default(0), read: notNegative().default(0) }).default({ add: 1, read: 1 }),
     ...finalReadOptions,
   })),

@@ -16,7 +16,10 @@ export const log = defineWorkload({
   options: deferred(() => ({
     /** Number of logs, such as partitions or streams, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),
-    /** Relative weights, each >= 0, not all 0. Default { append: 1, poll: 1 }. */
+    /**
+     * Relative weights. Default { append: 1, poll: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({ append: notNegative().default(0), poll: notNegative().default(0) }).default({ append: 1, poll: 1 }),
     /**
      * Delivery guarantee of the log. 'at-least-once' allows duplicates, and 'at-most-once' allows lost and skipped records.

@@ -10,7 +10,10 @@ export interface QueueClient {
   enqueue(value: number): Promise<unknown>;
   /** Removes an element and resolves with it, or with null or undefined if the queue is empty. */
   dequeue(): Promise<unknown>;
-  /** Resolves with the number of waiting elements. With it, the run refuses a queue that has some without taking one. */
+  /**
+   * Resolves with the number of waiting elements.
+   * @remarks With it, the run refuses a queue that has some without taking one.
+   */
   size?(): Promise<unknown>;
 }
 
@@ -19,7 +22,10 @@ export const queue = defineWorkload({
   summary:
     'enqueues unique elements and dequeues them in any order; finds elements that are lost, duplicated, or were never enqueued',
   options: deferred(() => ({
-    /** Relative weights, each >= 0, not all 0. Default { enqueue: 1, dequeue: 1 }. */
+    /**
+     * Relative weights. Default { enqueue: 1, dequeue: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({ enqueue: notNegative().default(0), dequeue: notNegative().default(0) }).default({ enqueue: 1, dequeue: 1 }),
     /**
      * Delivery guarantee of the queue. 'linearizable' is exactly once, and never "empty" while the queue has an element. Default

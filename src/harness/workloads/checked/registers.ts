@@ -22,7 +22,10 @@ export const registers = defineWorkload({
   options: deferred(() => ({
     /** Number of keys, 1 to 1,000,000. Default 100. */
     keys: integer(1, 1_000_000).default(100),
-    /** Relative weights, each >= 0, not all 0. Default { read: 5, write: 4, cas: 1 }. */
+    /**
+     * Relative weights. Default { read: 5, write: 4, cas: 1 }.
+     * @remarks Each is >= 0, and not all are 0.
+     */
     mix: options({
       read: notNegative().default(0),
       write: notNegative().default(0),

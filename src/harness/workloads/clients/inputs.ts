@@ -11,8 +11,8 @@ type Field = string | number | boolean;
 
 export interface RequestOptions {
   /**
-   * Name of the request in statistics, thresholds and traces, such as 'login'. Default in a flow: method and path, with ':id' for
-   * numbers, UUIDs and other ids, such as 'GET /items/:id', and then any operation, as in 'POST /graphql GetCart'.
+   * Name of the request in statistics, thresholds and traces, such as 'login'. Default in a flow: its route, such as 'GET
+   * /items/:id'. See docs/reference/routes.md.
    */
   readonly name?: string;
   /**
@@ -37,8 +37,9 @@ export interface RequestOptions {
    */
   readonly redirects?: number;
   /**
-   * Where the redirects must end: a path with its query, such as '/orders/*?tab=*', a whole URL, or true for anywhere. `*` stands
-   * for any text within one segment or parameter. Otherwise the request fails with UNEXPECTED_REDIRECT.
+   * Where the redirects must end: a path with its query, such as '/orders/*?tab=*', a whole URL, or true for anywhere. Otherwise
+   * the request fails with UNEXPECTED_REDIRECT.
+   * @remarks `*` stands for any text within one segment or parameter.
    */
   readonly expectRedirect?: string | true;
   /** Media types that a response body may have, such as 'image/*'. Others fail with UNEXPECTED_MEDIA_TYPE. */
@@ -49,8 +50,9 @@ export interface RequestOptions {
    */
   readonly graphql?: boolean;
   /**
-   * Lets a response succeed although it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with an
-   * error. Default false.
+   * Accepts GraphQL, JSON-RPC and stream errors in a response with the status 200. Default false.
+   * @remarks Otherwise a response fails if it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with
+   * an error.
    */
   readonly allowErrors?: boolean;
   /**
@@ -58,7 +60,10 @@ export interface RequestOptions {
    * @remarks It restarts with each redirect.
    */
   readonly timeout?: Duration;
-  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
+  /**
+   * Service that a path is sent to, such as 'api'. Default: the last service.
+   * @remarks Its members take turns.
+   */
   readonly service?: string;
   /** Limit in bytes for the response body, before and after decompression. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
@@ -68,11 +73,20 @@ export interface RequestOptions {
 export interface Timings {
   /** Waiting in the client for a free connection, or for a free stream of HTTP/2. */
   readonly blocked: number;
-  /** Opening the TCP connection, with the DNS lookup. 0 on a connection that was open already. */
+  /**
+   * Opening the TCP connection, with the DNS lookup.
+   * @remarks 0 on a connection that was open already.
+   */
   readonly connecting: number;
-  /** The TLS handshake. 0 without TLS, and on a connection that was open already. */
+  /**
+   * The TLS handshake.
+   * @remarks 0 without TLS, and on a connection that was open already.
+   */
   readonly tls_handshaking: number;
-  /** Writing a large or streamed body. A request that the client hands over in one piece takes about 0. */
+  /**
+   * Writing a large or streamed body.
+   * @remarks A request that the client hands over in one piece takes about 0.
+   */
   readonly sending: number;
   /** From the end of `sending` to the first byte of the response. */
   readonly waiting: number;
@@ -140,8 +154,8 @@ export interface StreamOptions extends RequestOptions {
   /** Method of the request. Default 'GET', or 'POST' with a body. */
   readonly method?: string;
   /**
-   * Unit of one event: a server-sent event, a line that is not blank, or a piece as it arrives. Default: 'sse' for
-   * text/event-stream, 'lines' for types of JSON, and otherwise 'pieces'.
+   * Unit of one event: a server-sent event, a line that is not blank, or a piece as it arrives. Default: by the Content-Type.
+   * @remarks The default is 'sse' for text/event-stream, 'lines' for types of JSON, and otherwise 'pieces'.
    */
   readonly format?: 'sse' | 'lines' | 'pieces';
   /**
@@ -152,11 +166,14 @@ export interface StreamOptions extends RequestOptions {
    */
   readonly counts?: (event: StreamEvent) => unknown;
   /**
-   * Number of events after which the stream is closed and counts as ok. With fewer, it fails with TRUNCATED_STREAM.
-   * @remarks Use it for endless streams.
+   * Number of events after which the stream is closed and counts as ok.
+   * @remarks With fewer, it fails with TRUNCATED_STREAM. Use it for endless streams.
    */
   readonly events?: number;
-  /** Lets a stream succeed even if none of its events was measured. Default false: it fails with EMPTY_STREAM or STREAM_ERROR. */
+  /**
+   * Lets a stream succeed even if none of its events was measured. Default false.
+   * @remarks Otherwise it fails with EMPTY_STREAM or STREAM_ERROR.
+   */
   readonly allowEmpty?: boolean;
   /** Receives each event, which is then not kept. Returning true closes the stream as ok. */
   readonly onEvent?: (event: StreamEvent) => unknown;
@@ -180,9 +197,10 @@ export interface Cookies {
 }
 
 /**
- * The `http` client that your flow function receives. It reuses connections, and sends the current virtual user's cookies.
- * Requests for a path such as '/kv/1' go round-robin to the system's HTTP servers. A failed request throws an error with a
- * `code`, the HTTP `status` if there was one, and `maybeApplied`, which says whether the server may have processed the request.
+ * The `http` client that your flow function receives. A failed request throws an error with a `code`, the HTTP `status` if there
+ * was one, and `maybeApplied`, which says whether the server may have processed the request.
+ * @remarks It reuses connections, and sends the current virtual user's cookies. Requests for a path such as '/kv/1' go
+ * round-robin to the system's HTTP servers.
  */
 export interface FlowHttp {
   readonly get: (url: string, options?: RequestOptions) => Promise<FlowReply>;
@@ -209,11 +227,20 @@ export interface CallOptions {
   readonly name?: string;
   /** Tags that thresholds can select, as for an HTTP request. */
   readonly tags?: Tags;
-  /** Metadata of the call. Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
+  /**
+   * Metadata of the call.
+   * @remarks Keys are in lower case. If a key ends in '-bin', its value is bytes in base64.
+   */
   readonly metadata?: Readonly<Record<string, string>>;
-  /** Service to call, such as 'api'. Its members take turns. Default: the last service. */
+  /**
+   * Service to call, such as 'api'. Default: the last service.
+   * @remarks Its members take turns.
+   */
   readonly service?: string;
-  /** Number of replies after which the call is cancelled and counts as ok. A stream that ends sooner fails with TRUNCATED_STREAM. */
+  /**
+   * Number of replies after which the call is cancelled and counts as ok.
+   * @remarks A stream that ends sooner fails with TRUNCATED_STREAM.
+   */
   readonly replies?: number;
   /** Says which replies of a stream are timed as events, such as those with text. Default: all. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the .proto file knows what it is.
@@ -248,7 +275,8 @@ export interface HttpClientOptions extends HttpTransportOptions {
   readonly cookies?: boolean;
   /**
    * Who owns the connections of flows. Each 'user' keeps its own, each 'iteration' opens new ones, or the users of a 'generator'
-   * share a pool. `connections` is the limit for one owner. Default 'user', or 'generator' if `connections` is given.
+   * share a pool. Default 'user', or 'generator' if `connections` is given.
+   * @remarks `connections` is the limit for one owner.
    */
   readonly connectionsPer?: 'user' | 'iteration' | 'generator';
 }

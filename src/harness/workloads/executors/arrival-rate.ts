@@ -20,8 +20,9 @@ export const ARRIVAL_OPTIONS = deferred(() => ({
   /** Whether gaps between arrivals are equal, or random with that mean. Default 'even'. */
   arrivals: oneOf('even', 'poisson').default('even'),
   /**
-   * How often a user retries a failed operation, without a pause. Each retry counts as a new operation. A flow counts as failed
-   * if one of its requests did. A status below 500, other than 408 and 429, is not retried. Default 0.
+   * How often a user retries a failed operation, without a pause. Each retry counts as a new operation. A status below 500, other
+   * than 408 and 429, is not retried. Default 0.
+   * @remarks A flow counts as failed if one of its requests did.
    */
   retries: integer(0, MAX_RETRIES).optional(),
 }));

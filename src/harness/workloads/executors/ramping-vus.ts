@@ -24,8 +24,8 @@ export const rampingVus = defineExecutor({
     /** One or more stages, whose targets are whole numbers of users. */
     stages: stages(integer(0, MAX_VIRTUAL_USERS), 20),
     /**
-     * Time that a user has to finish its operation when the number of users falls. After the load's end, `gracefulStop` applies.
-     * Default '30s'.
+     * Time that a user has to finish its operation when the number of users falls. Default '30s'.
+     * @remarks After the load's end, `gracefulStop` applies.
      */
     gracefulRampDown: duration({ zero: 'allowed' }).default(30_000),
   })),

@@ -5,7 +5,10 @@ import { duration, options } from '../../options/options.ts';
 
 /** Part of a ramp: a straight line from the previous target to this one. */
 export interface Stage {
-  /** The rate or number of users at the end of the stage. This target is reached in a straight line. */
+  /**
+   * The rate or number of users at the end of the stage.
+   * @remarks This target is reached in a straight line.
+   */
   readonly target: number;
   /** How long the stage lasts. 0 makes a jump. */
   readonly duration: Duration;

@@ -12,9 +12,15 @@ type Signal = typeof globalThis extends { readonly AbortSignal: { readonly proto
   : { readonly aborted: boolean; throwIfAborted(): void };
 
 export interface FlowContext extends IterationContext {
-  /** Sends HTTP requests with this user's cookies. Each is measured and traced under its name. */
+  /**
+   * Sends HTTP requests with this user's cookies.
+   * @remarks Each is measured and traced under its name.
+   */
   readonly http: FlowHttp;
-  /** Makes gRPC calls. Each is measured and traced under its name. */
+  /**
+   * Makes gRPC calls.
+   * @remarks Each is measured and traced under its name.
+   */
   readonly grpc: GrpcClient;
   /**
    * Records whether a condition holds, and returns the result. The flow continues either way.
@@ -33,9 +39,7 @@ export interface FlowContext extends IterationContext {
   readonly rate: (name: string, isTrue: unknown, tags?: Tags) => void;
   /** Adds a number to a custom trend, which has percentiles. */
   readonly trend: (name: string, value: number, tags?: Tags) => void;
-  /**
-   * Returns host:port of a service's members, round-robin. Default: the last service, which also gets HTTP requests for a path.
-   */
+  /** Returns host:port of a service's members, round-robin. Default: the last service. */
   readonly address: (service?: string) => string;
   /** host:port of the system's gRPC servers. */
   readonly endpoints: readonly string[];
@@ -46,12 +50,11 @@ export interface FlowContext extends IterationContext {
   /** Aborted when the operation is abandoned. */
   readonly signal: Signal;
   /**
-   * Runs a named part of the operation, such as 'login', and returns its result. Each step has a row in the statistics,
-   * a span, and thresholds: 'response_time{operation:login}'. Await every step, because an operation fails if it ends
-   * while a step still runs.
-   * @remarks At most 100 names are allowed. If its result is a Response of `fetch`, the step ends with the body, which
-   * can still be read, and rejects for a status other than 200 to 299. For an event stream, the step ends once the
-   * stream is open.
+   * Runs a named part of the operation, such as 'login', and returns its result. Each step has a row in the statistics, a span,
+   * and thresholds: 'response_time{operation:login}'.
+   * @remarks Await every step, because an operation fails if it ends while a step still runs. At most 100 names are allowed. If
+   * its result is a Response of `fetch`, the step ends with the body, which can still be read, and rejects for a status other
+   * than 200 to 299. For an event stream, the step ends once the stream is open.
    */
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**
@@ -62,11 +65,11 @@ export interface FlowContext extends IterationContext {
 }
 
 /**
- * Runs your async function `run` as one operation. The operation succeeds if the function resolves, unless it resolves
- * with a `fetch` Response whose status is outside 200 to 299. If the function throws, the operation fails, and
- * Windtunnel assumes that it may still have changed data, unless the error has `maybeApplied: false`. The function runs
- * in a worker thread that loads the scenario file again, so it shares no module-level variables with the main thread.
- * @remarks The report groups errors by their `code`, and shows a message and one stack trace for each group.
+ * Runs your async function `run` as one operation. The operation succeeds if the function resolves, unless it resolves with a
+ * `fetch` Response whose status is outside 200 to 299. If the function throws, the operation fails, and Windtunnel assumes that
+ * it may still have changed data, unless the error has `maybeApplied: false`.
+ * @remarks The function runs in a worker thread that loads the scenario file again, so it shares no module-level variables with
+ * the main thread. The report groups errors by their `code`, and shows a message and one stack trace for each group.
  */
 export interface FunctionWorkload {
   readonly kind: 'function';

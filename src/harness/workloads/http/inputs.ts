@@ -4,7 +4,8 @@ import type { HttpTransportOptions } from './transport-options.ts';
 
 /**
  * The object that an `http` workload's `request` function returns. A field that you omit takes its value from the workload's
- * options. Any `headers` are sent in addition to the workload's headers.
+ * options.
+ * @remarks Any `headers` are sent in addition to the workload's headers.
  */
 export interface HttpRequest {
   /**
@@ -33,19 +34,21 @@ export interface HttpAnswer {
 /**
  * Sends HTTP requests to a full URL, or round-robin to the instances of a service. Connections are reused.
  *
- * A response with an unexpected status fails the request, with an error code such as HTTP_503.
- *
  * A failed request is not retried, except after the server has closed an idle connection or refused an HTTP/2 stream: see
  * docs/reference/requests.md.
- * @remarks Windtunnel also records whether a failed request may have changed data on the server. It assumes that this
- * is possible after a timeout, a broken connection, or a 5xx status other than 501, 503 and 505. It assumes that
- * nothing changed after any other status, if no connection was made, or if the request was a GET or HEAD.
+ * @remarks A response with an unexpected status fails the request, with an error code such as HTTP_503. Windtunnel also records
+ * whether a failed request may have changed data on the server. It assumes that this is possible after a timeout, a broken
+ * connection, or a 5xx status other than 501, 503 and 505. It assumes that nothing changed after any other status, if no
+ * connection was made, or if the request was a GET or HEAD.
  */
 export interface HttpWorkload extends HttpTransportOptions {
   readonly kind: 'http';
   /** A path on the system's HTTP servers ('/query'), or a whole URL. */
   readonly url: string;
-  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
+  /**
+   * Service that a path is sent to, such as 'api'. Default: the last service.
+   * @remarks Its members take turns.
+   */
   readonly service?: string;
   /** Any method but CONNECT, in capitals. Default 'GET', or 'POST' with a body. */
   readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS' | (string & {});
@@ -65,19 +68,20 @@ export interface HttpWorkload extends HttpTransportOptions {
    * timed.
    */
   readonly request?: (context: IterationContext) => HttpRequest | Promise<HttpRequest>;
-  /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
+  /** Statuses that count as ok, such as `['2xx', 404]`. Others fail with a code such as HTTP_503. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation, which fails if they end at a login page. Default false. */
   readonly followRedirects?: boolean;
   /**
-   * Lets a response succeed although it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with an
-   * error. Default false.
+   * Accepts GraphQL, JSON-RPC and stream errors in a response with the status 200. Default false.
+   * @remarks Otherwise a response fails if it has GraphQL errors and no data, has a JSON-RPC error, or is a stream that ends with
+   * an error.
    */
   readonly allowErrors?: boolean;
   /**
-   * Checks a response with an expected status. If the check throws, or returns false, null, 0, NaN or a text that says
-   * what is wrong, the operation is an error with the code CHECK_FAILED.
-   * @remarks Returning nothing passes, for checks that only assert.
+   * Checks a response with an expected status. See docs/reference/requests.md.
+   * @remarks If the check throws, or returns false, null, 0, NaN or a text that says what is wrong, the operation is an error
+   * with the code CHECK_FAILED. Returning nothing passes, for checks that only assert.
    */
   readonly check?: (answer: HttpAnswer) => unknown;
   /** Limit in bytes for the body that `check` receives, before and after decompression. Default 32 MiB. */

@@ -35,8 +35,9 @@ export interface HttpTransportOptions {
   readonly proxy?: string;
   /**
    * Origins outside the system to which redirects are followed, such as ['https://login.example.com']. A redirect to any other
-   * origin is not followed, so [] keeps the load within the system. The request then succeeds, and its `check` is skipped. It
-   * fails instead if it expects certain statuses, or if the redirect asks to send a write again. Default: all origins.
+   * origin is not followed, so [] keeps the load within the system. Default: all origins.
+   * @remarks The request then succeeds, and its `check` is skipped. It fails instead if it expects certain statuses, or if the
+   * redirect asks to send a write again.
    */
   readonly redirectOrigins?: readonly string[];
 }

@@ -15,11 +15,17 @@ export interface DataFile {
   readonly per?: 'iteration' | 'user';
   /** Format of the file. Default: by its extension, and otherwise 'csv'. */
   readonly format?: 'csv' | 'json' | 'jsonl';
-  /** Encoding of the file, such as 'windows-1252'. A byte order mark overrides it. Default: UTF-8. */
+  /**
+   * Encoding of the file, such as 'windows-1252'. Default: UTF-8.
+   * @remarks A byte order mark overrides it.
+   */
   readonly encoding?: string;
   /** Columns of CSV whose values become numbers. All others stay text. */
   readonly numbers?: readonly string[];
-  /** Decimal mark of the columns in `numbers`. It is needed only for values such as 1,234. */
+  /**
+   * Decimal mark of the columns in `numbers`.
+   * @remarks It is needed only for values such as 1,234.
+   */
   readonly decimal?: '.' | ',';
   /** Delimiter of CSV values. Default: comma, semicolon, tab or |, whichever fits. */
   readonly delimiter?: string;
@@ -46,8 +52,8 @@ export interface TokenOptions {
   /** Whether each virtual user has a token, or all users of a load in a generator share one. Default 'user'. */
   readonly per?: 'user' | 'generator';
   /**
-   * A token value that the server has refused. The token is renewed, unless it was already renewed since this value was handed
-   * out.
+   * A token value that the server has refused. The token is then renewed.
+   * @remarks It is not renewed again if that has happened since this value was handed out.
    */
   readonly refused?: string;
 }

@@ -18,8 +18,8 @@ export interface WebSocketMessage {
 export type Heartbeat = (message: WebSocketMessage) => WebSocketData | undefined;
 
 /**
- * The HTTP request that opens a WebSocket connection. A field that you omit takes its value from the workload's options. Any
- * `headers` are sent in addition to the workload's headers.
+ * The HTTP request that opens a WebSocket connection. A field that you omit takes its value from the workload's options.
+ * @remarks Any `headers` are sent in addition to the workload's headers.
  */
 export interface WebSocketRequest {
   /** Path and query, such as '/chat?room=2'. */
@@ -80,7 +80,10 @@ export interface WebSocketWorkload {
   readonly kind: 'websocket';
   /** A path on the system's HTTP servers ('/chat'), or a URL that begins with ws:// or wss://. */
   readonly url: string;
-  /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */
+  /**
+   * Service that a path is sent to, such as 'api'. Default: the last service.
+   * @remarks Its members take turns.
+   */
   readonly service?: string;
   /** Headers of the request that opens a connection. */
   readonly headers?: Readonly<Record<string, string>>;

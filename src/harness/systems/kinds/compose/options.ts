@@ -59,8 +59,9 @@ export interface SetupCommand {
 export interface ComposeFiles {
   readonly kind: 'compose-file';
   /**
-   * A file or several, relative to the folder of the scenario file. In a folder, Compose finds its
-   * file itself, and also compose.override.yaml. With an empty list, only `app` runs, and Docker is not needed. Default '.'.
+   * A file or several, relative to the folder of the scenario file. With an empty list, only `app` runs, and Docker is not
+   * needed. Default '.'.
+   * @remarks In a folder, Compose finds its file itself, and also compose.override.yaml.
    */
   readonly file?: string | readonly string[];
   /** Options of services, or only the port inside the container. The file's other services run too. */
@@ -92,8 +93,8 @@ export interface ComposeFiles {
   readonly envFile?: string;
   /**
    * 'fixed': the ports that the file publishes keep their numbers, and the run is refused if one is in use. 'free': the run
-   * publishes free ports instead, and redirects connections from the file's port numbers to them, so it works beside your own
-   * project. Default 'fixed'.
+   * publishes free ports instead, so it works beside your own project. Default 'fixed'.
+   * @remarks With 'free', connections to the file's port numbers are redirected to the run's ports.
    */
   readonly ports?: 'fixed' | 'free';
   /**
@@ -115,11 +116,10 @@ export interface ComposeFiles {
 type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
 
 /**
- * Starts the services of a compose file, and removes them and their volumes when the run ends. You need `docker
- * compose` or docker-compose, unless you run only a local application without a compose file: `compose([], {}, { app:
- * 'flask run' })`.
- * @remarks To protect your development data, the services get separate volumes and networks, and copies of any writable
- * mounted folders.
+ * Starts the services of a compose file, and removes them and their volumes when the run ends.
+ * @remarks You need `docker compose` or docker-compose, unless you run only a local application without a compose file:
+ * `compose([], {}, { app: 'flask run' })`. To protect your development data, the services get separate volumes and networks, and
+ * copies of any writable mounted folders.
  * @example
  * ```ts
  * import { compose } from '@windtunnel/harness/scenario';

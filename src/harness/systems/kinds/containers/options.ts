@@ -59,9 +59,9 @@ export interface Containers extends ContainerSettings {
 }
 
 /**
- * Runs your services as containers on a separate network, which requires a Docker engine. Windtunnel starts the containers in
- * dependency order, and removes them and their volumes when the run ends. A request whose URL is only a path, such as '/items',
- * goes to the last service in `services`.
+ * Runs your services as containers on a separate network, which requires a Docker engine. They start in dependency order, and are
+ * removed with their volumes when the run ends.
+ * @remarks A request whose URL is only a path, such as '/items', goes to the last service in `services`.
  * @example
  * ```ts
  * import { containers } from '@windtunnel/harness/scenario';

@@ -10,7 +10,8 @@ import { isOwnNodeHere } from './own-node-here.ts';
 export interface ExternalOptions {
   /**
    * host:port of the members, by service. Several members are called 'api-1', 'api-2' and so on.
-   * Requests that name only a path go to the last service. A service in `containers` that publishes no port has an empty list.
+   * @remarks A service in `containers` that publishes no port has an empty list. Requests that name only a path go to the last
+   * service.
    */
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /**
@@ -21,8 +22,8 @@ export interface ExternalOptions {
   /** Members that faults may kill and pause, and whose network they may disturb, by container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
-   * Restart commands, by member name. A command may run the member in the foreground, or exit as `systemctl start` does. Default:
-   * something else restarts the member and updates the PID file.
+   * Restart commands, by member name. Default: something else restarts the member and updates the PID file.
+   * @remarks A command may run the member in the foreground, or exit as `systemctl start` does.
    */
   readonly start?: Readonly<Record<string, readonly string[]>>;
   /** host:port of gRPC servers. Default: the last service. */
@@ -49,9 +50,9 @@ export interface External extends ExternalOptions {
 }
 
 /**
- * Tests a system that is already running, and leaves it running afterwards. The built-in correctness workloads write their test
- * data under new names in each run, such as the table registers_lk3n8d2f or the key prefix windtunnel_lk3n8d2f/. Windtunnel
- * does not delete that data.
+ * Tests a system that is already running, and leaves it running afterwards. The built-in clients of checked workloads write under
+ * new names in each run, and do not delete that data.
+ * @remarks Examples of such names are the table registers_lk3n8d2f and the key prefix windtunnel_lk3n8d2f/.
  * @example
  * ```ts
  * import { external } from '@windtunnel/harness/scenario';

@@ -40,7 +40,10 @@ export interface KubernetesOptions {
   readonly context?: string;
   /** Namespace of the pods. Default: that of the context, or else 'default'. */
   readonly namespace?: string;
-  /** Services by name. Requests that name only a path go to the last one. */
+  /**
+   * Services by name.
+   * @remarks Requests that name only a path go to the last one.
+   */
   readonly services: Readonly<Record<string, KubernetesService>>;
   /** Whether the cluster has Chaos Mesh, which can cut off and slow pods. Default false. */
   readonly chaosMesh?: boolean;

@@ -60,8 +60,8 @@ export interface Service extends CommonService<ProcessMember>, SupervisedService
    */
   readonly user?: string;
   /**
-   * Port of a program that always listens on the same port. Several members can use the same port only on a private network.
-   * Default: a free port.
+   * Port of a program that always listens on the same port. Default: a free port.
+   * @remarks Several members can use the same port only on a private network.
    */
   readonly port?: number;
   /** Further ports that each member needs: names of free ones, or fixed ones as `{ peer: 2380 }`. */
@@ -70,9 +70,9 @@ export interface Service extends CommonService<ProcessMember>, SupervisedService
 
 export interface ProcessesSettings {
   /**
-   * 'links': members listen on 127.0.0.1, and reach each other through proxies. 'private': each has an address of its own and
-   * its name as host name, and faults act on packets. A private network needs Linux, and its members cannot reach outside
-   * servers. Default 'links'.
+   * 'links': members listen on 127.0.0.1, and reach each other through proxies. 'private': each has an address of its own and its
+   * name as host name, and faults act on packets. Default 'links'.
+   * @remarks A private network needs Linux, and its members cannot reach outside servers.
    */
   readonly network?: 'links' | 'private';
   /**
@@ -89,8 +89,8 @@ export interface Processes extends ProcessesSettings {
 }
 
 /**
- * Runs your services as processes on this machine. Windtunnel starts them in dependency order, and stops them when the run
- * ends. A request whose URL is only a path, such as '/items', goes to the last service in `services`.
+ * Runs your services as processes on this machine. Windtunnel starts them in dependency order, and stops them when the run ends.
+ * @remarks A request whose URL is only a path, such as '/items', goes to the last service in `services`.
  * @example
  * ```ts
  * import { processes } from '@windtunnel/harness/scenario';

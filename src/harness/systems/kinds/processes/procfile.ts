@@ -13,8 +13,8 @@ const RELEASE = 'release';
 
 /**
  * Starts the programs of a Procfile, as Heroku, Foreman and Dokku do. Each line becomes a service, which finds its port in the
- * environment variable PORT. Requests go to the `web` process, and the `release` command runs before `web` starts. The working
- * directory is the folder of the Procfile.
+ * environment variable PORT. Requests go to the `web` process, and the `release` command runs before `web` starts.
+ * @remarks The working directory is the folder of the Procfile.
  * @example
  * ```ts
  * import { procfile } from '@windtunnel/harness/scenario';

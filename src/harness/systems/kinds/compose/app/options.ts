@@ -15,8 +15,9 @@ export interface HostApp {
   /** Working directory, relative to the folder of the scenario file. Default: that folder. */
   readonly cwd?: string;
   /**
-   * 'private': the application has a network of its own, in which it reaches only the published ports. That needs Linux. 'shared':
-   * it uses this machine's network, so it needs a `port`, and all its ports must be free. Default: 'private' where that is possible.
+   * Whether the application has a network of its own, or uses this machine's. Default: 'private' where that is possible.
+   * @remarks 'private': the application has a network of its own, in which it reaches only the published ports. That needs Linux.
+   * 'shared': it uses this machine's network, so it needs a `port`, and all its ports must be free.
    */
   readonly network?: 'private' | 'shared';
   /**
@@ -28,7 +29,10 @@ export interface HostApp {
   readonly tests?: string;
   /** The tests are stopped if they print nothing and send no request for this long. Default '5m'. */
   readonly testsTimeout?: Duration;
-  /** A request of the tests waits at most this long for its turn. It is then sent anyway, and its counts are ranges. Default '2s'. */
+  /**
+   * A request of the tests waits at most this long for its turn. Default '2s'.
+   * @remarks It is then sent anyway, and its counts are ranges.
+   */
   readonly testsWait?: Duration;
   /**
    * Files and folders of the tests, from the root of the repository, which the gate gives to both commits. A path that
