@@ -1,3 +1,6 @@
+// One process has all links: a listener for every ordered pair of members, and for every pair of load and member. So a one-way
+// partition is a rule on one direction.
+
 import { isIP } from 'node:net';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';

@@ -1,4 +1,5 @@
-// Defines a detector of one weakness. Each has a file in detectors/, and a line in the registry there.
+// Defines a detector of one weakness. Each has a file in detectors/, and a line in the registry there. A detector is a pure
+// function of a test's run. It may add reasons to that run, but a run with a failing reason is never a pass.
 
 import type { HARMS } from '../../result/documents/resilience.ts';
 import type { Reason } from '../../result/parts/reasons.ts';

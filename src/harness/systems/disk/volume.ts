@@ -1,5 +1,17 @@
 // The disk model: file operations on a real folder, and which of them survive a power failure. It is independent of FUSE.
-// docs/internals.md gives the reasons for its rules.
+//
+// The default model leaves a state that ext4 with `data=ordered` could leave, or a kinder one. It takes the case that ext4
+// commits its journal after every operation. Its rules have these reasons:
+// - Names are in the journal, and sound programs rely on that. So are owners, modes, times and a size that was set, which both
+//   models keep. Unsynced data below that size reads as zeros.
+// - A disk writes sectors whole, in any order, but ext4 writes appended data before the size. That decides what a torn write
+//   keeps.
+// - A file stays whole if its end moves from or to the middle of a page, other than by appending, because ext4 writes that page
+//   with its journal.
+// - A file also stays whole after a punched hole, a write with O_DIRECT, or a write-back of mapped pages, because that part has
+//   left the page cache.
+//
+// `sync` and `syncfs` never reach a FUSE server. That is the one known case in which the model is harsher than ext4's promises.
 
 import { constants, ftruncateSync, readSync } from 'node:fs';
 import { Random } from '../../../runtime/random.ts';

@@ -1,7 +1,7 @@
 // The switch: a bridge with a veth pair (a "cable") to each container of a system, which applies faults to their packets. It runs
 // in a container of its own, on the Docker engine's kernel.
 // It holds a dead member's network namespace open, and moves the cable to the next one, so the port keeps its rules and
-// counters.
+// counters. Rules inside each container would vanish with a crash.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { awaitAll } from '../../../runtime/wait.ts';
