@@ -90,6 +90,8 @@ function generatorsPart({ contests }: PeersResult): string {
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {
   const heading = ['load', 'operations/s', 'cores: all nodes', 'busiest main thread of a node', 'generator', 'limit'];
+  // The plot has the other sizes of values and clusters.
+  const usual = stores.filter(({ valueBytes, nodes }) => valueBytes === undefined && nodes === undefined);
   return `### Beside etcd ${versions['etcd'] ?? '(not installed)'}
 
 Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the response. A request reads or writes one small integer, under one of 100 keys.
@@ -110,7 +112,7 @@ More clients make an operation cheaper, because they share messages, syncs and t
 
 The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core, and nodes and generator together can use all. If nothing reaches that share, the processes also wait for the disk or for each other.
 
-${markdown([heading, ...stores.map((contest) => usageOf(contest, machine.cores))])}
+${markdown([heading, ...usual.map((contest) => usageOf(contest, machine.cores))])}
 `;
 }
 
