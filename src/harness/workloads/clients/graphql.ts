@@ -12,6 +12,9 @@ const GRAPHQL_PATH = /^[^?]*(?:graphql|\bgql\b)/i;
 const NOT_JSON = 'the response is not a JSON object';
 /** With this error, a server asks the client for the text of a query whose hash it does not know yet. */
 export const ASKS_FOR_QUERY = 'PersistedQueryNotFound';
+/** A search for bytes is faster than one for a text, which Node must encode first. */
+const QUERY_KEY = Buffer.from('"query"');
+const NAME_KEY = Buffer.from('"operationName"');
 
 /** @param path includes the query */
 export function isGraphqlRequest(path: string, body: Buffer | undefined): boolean {
@@ -20,7 +23,7 @@ export function isGraphqlRequest(path: string, body: Buffer | undefined): boolea
   if (body === undefined)
     return path.includes('query=') && isCall(Object.fromEntries(new URLSearchParams(path.slice(path.indexOf('?')))));
   if (body.length > MAX_BODY_BYTES) return false;
-  return (body.includes('"query"') || body.includes('"operationName"')) && isCall(tryParseJson(body.toString()));
+  return (body.includes(QUERY_KEY) || body.includes(NAME_KEY)) && isCall(tryParseJson(body.toString()));
 }
 
 function isCall(fields: unknown): boolean {

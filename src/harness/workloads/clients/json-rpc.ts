@@ -6,8 +6,10 @@ import { MAX_BODY_BYTES } from '../../result/routes/find-operation.ts';
 
 export const JSON_RPC_ERROR = 'JSON_RPC_ERROR';
 
+const VERSION_KEY = Buffer.from('"jsonrpc"');
+
 export function isJsonRpcRequest(body: Buffer | undefined): boolean {
-  if (body === undefined || body.length > MAX_BODY_BYTES || !body.includes('"jsonrpc"')) return false;
+  if (body === undefined || body.length > MAX_BODY_BYTES || !body.includes(VERSION_KEY)) return false;
   const [call] = parseMessages(body);
   return peek(call, 'jsonrpc') !== undefined && typeof peek(call, 'method') === 'string';
 }

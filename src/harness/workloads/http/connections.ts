@@ -252,22 +252,15 @@ export class HttpConnection {
   }
 
   takeBytesRead(): number {
-    const read = this.#meter?.bytesRead ?? 0;
-    const fresh = Math.max(0, read - this.#bytesRead);
-    this.#bytesRead = read;
+    const fresh = this.#client.bytesRead - this.#bytesRead;
+    this.#bytesRead += fresh;
     return fresh;
   }
 
   takeBytesWritten(): number {
-    const written = this.#meter?.bytesWritten ?? 0;
-    const fresh = Math.max(0, written - this.#bytesWritten);
-    this.#bytesWritten = written;
+    const fresh = this.#client.bytesWritten - this.#bytesWritten;
+    this.#bytesWritten += fresh;
     return fresh;
-  }
-
-  /** An HTTP/2 client counts its bytes itself, because it has two sockets for a while after a GOAWAY. */
-  get #meter(): Http2Client | Socket | undefined {
-    return this.#client instanceof Http2Client ? this.#client : this.#socket;
   }
 
   close(): void {
@@ -277,10 +270,6 @@ export class HttpConnection {
   #watch(socket: Socket, isSecure: boolean): Socket {
     const startedMs = this.#clock.now();
     this.#socket = socket;
-    if (this.#meter === socket) {
-      this.#bytesRead = 0;
-      this.#bytesWritten = 0;
-    }
     this.#quietSinceMs = undefined;
     this.#responses = 0;
     // Learn from a close between requests too, before a write can be lost.

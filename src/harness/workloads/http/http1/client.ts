@@ -61,6 +61,9 @@ const RECEIVED = Buffer.allocUnsafeSlow(64 * 2 ** 10);
 export class Http1Client implements Controller, AnswerListener {
   /** Clients that got a response in this turn of the event loop. They send their next requests after all responses are read. */
   static readonly #answered: Http1Client[] = [];
+  /** Bytes of all responses and requests, without those of TLS. The client counts them, because a socket's getters call into Node. */
+  bytesRead = 0;
+  bytesWritten = 0;
   readonly #options: Http1Options;
   readonly #origin: URL;
   readonly #connect: buildConnector.connector;
@@ -179,9 +182,13 @@ export class Http1Client implements Controller, AnswerListener {
     this.#reader.expect(request.wantsBody);
     handler.onRequestStart(this);
     if (this.#handler !== handler) return;
-    if (request.body === undefined) return void socket.write(text, 'latin1');
+    if (request.body === undefined) {
+      this.bytesWritten += text.length;
+      socket.write(text, 'latin1');
+      return;
+    }
     this.#isUploading = true;
-    upload(socket, text, request.body, request.length).then(
+    upload(socket, text, request.body, request.length, (count) => (this.bytesWritten += count)).then(
       () => {
         if (this.#handler !== handler) return;
         this.#isUploading = false;
@@ -192,7 +199,9 @@ export class Http1Client implements Controller, AnswerListener {
   }
 
   #receive(bytes: Buffer, length: number): void {
-    const [handler, reader] = [this.#handler, this.#reader];
+    const handler = this.#handler;
+    const reader = this.#reader;
+    this.bytesRead += length;
     if (!this.#isAnswering) handler?.onResponseStarted();
     this.#isAnswering = true;
     let isAll: boolean;
@@ -207,7 +216,9 @@ export class Http1Client implements Controller, AnswerListener {
   }
 
   #end(mayGoOn: boolean): void {
-    const [handler, socket, head] = [this.#handler, this.#socket, this.#reader.head];
+    const handler = this.#handler;
+    const socket = this.#socket;
+    const { head } = this.#reader;
     // Only an upload can still be under way. A TLS socket may report a small request as unwritten although its response is here.
     const isWritten = this.#request?.body === undefined || (!this.#isUploading && socket?.writableLength === 0);
     const isSent = isWritten && this.#request?.closes === false;
