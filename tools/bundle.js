@@ -124,24 +124,21 @@ const sharedGroups = Object.entries(SHARED_FILES).map(([name, select], at, all) 
   };
 });
 
-/** An `import` of node:http reads all its exports, and one of those loads Node's whole copy of undici. */
-const lazyHttp = {
-  name: 'lazy-http',
-  transform: {
-    filter: { id: /\.ts$/, code: "'node:http'" },
-    handler: (code) => ({
-      code: code.replace(/^import \{(.*)\} from 'node:http';$/m, (_, names) => {
-        const values = names.split(',').filter((name) => !name.trim().startsWith('type '));
-        return `const {${values.join().replaceAll(' as ', ': ')}} = process.getBuiltinModule('node:http');`;
-      }),
-      map: null,
-    }),
-  },
+/** An `import` of one of Node's modules reads all its exports, and many of those load further modules, such as Node's copy of undici. */
+const namedBuiltins = {
+  name: 'named-builtins',
+  renderChunk: (code) => ({
+    code: code.replaceAll(
+      /^import (\{.*\}) from ("node:.*");$/gm,
+      (_, names, id) => `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${id});`,
+    ),
+    map: null,
+  }),
 };
 
 const { output } = await build({
   input: entries,
-  plugins: [lazyHttp],
+  plugins: [namedBuiltins],
   platform: 'node',
   tsconfig: false,
   transform: { target: 'node26', typescript: { onlyRemoveTypeImports: true } },
