@@ -50,7 +50,10 @@ export class MessageParser {
 
   expectBody(length: BodyLength): void {
     if (typeof length === 'string') this.#place = length === 'chunked' ? 'chunk size' : length;
-    else [this.#place, this.#leftBytes] = [length === 0 ? 'end' : 'body', length];
+    else {
+      this.#place = length === 0 ? 'end' : 'body';
+      this.#leftBytes = length;
+    }
   }
 
   /**

@@ -18,10 +18,15 @@ import { EventBatchWriter } from './event-batch.ts';
 
 /** Chosen to be several times the calls after which V8 compiles a function. More would cost CPU time before each fast load. */
 const REQUESTS = 8_000;
+/**
+ * V8 compiles a call for the only function that it has seen there, and each load has its own closures. After a single load, the real
+ * one would discard that code.
+ */
+const LOADS = 2;
 const RATE = 40_000;
 const USERS = 1_000;
 /** Limit for a slow machine. */
-const MAX_DURATION_MS = 2_000;
+const MAX_LOAD_MS = 1_000;
 const RESPONSE = 'HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: 2\r\n\r\nok';
 
 export interface RehearsalOptions {
@@ -32,8 +37,14 @@ export interface RehearsalOptions {
   readonly movedPorts?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Runs a short HTTP load that nothing counts, and resolves with the number of its successful requests. */
-export async function rehearse({ setAlarm, tracer, movedPorts = {} }: RehearsalOptions): Promise<number> {
+/** Runs short HTTP loads that nothing counts, and resolves with the number of their successful requests. */
+export async function rehearse(options: RehearsalOptions): Promise<number> {
+  let succeeded = 0;
+  for (let load = 0; load < LOADS; load++) succeeded += await playLoad(options);
+  return succeeded;
+}
+
+async function playLoad({ setAlarm, tracer, movedPorts = {} }: RehearsalOptions): Promise<number> {
   const sockets: Socket[] = [];
   // Each request is written in one piece, and waits for its response.
   const server = createServer({ noDelay: true }, (socket) => {
@@ -54,7 +65,7 @@ export async function rehearse({ setAlarm, tracer, movedPorts = {} }: RehearsalO
   const drivers = await connectDrivers({ scenario, endpoints: [], httpEndpoints: [], clock: systemClock, random, tracer });
   cleanup.defer(() => drivers.close());
   const late = new AbortController();
-  cleanup.defer(systemClock.schedule(MAX_DURATION_MS, () => late.abort()));
+  cleanup.defer(systemClock.schedule(MAX_LOAD_MS, () => late.abort()));
   let succeeded = 0;
   await runLoads({
     scenario,
@@ -74,7 +85,7 @@ function createScenario(port: number): ValidScenario {
   const load = {
     executor: 'constant-arrival-rate',
     rate: RATE,
-    duration: (1_000 * REQUESTS) / RATE,
+    duration: (1_000 * REQUESTS) / (LOADS * RATE),
     preAllocatedVUs: USERS,
     workload: { kind: 'http', url: `http://127.0.0.1:${port}/` },
   };

@@ -6,7 +6,7 @@ import { CompilerPause } from './compiler-pause.ts';
 const workload = { kind: 'http', url: 'http://127.0.0.1:1/' };
 const atRate = (rate: number) => ({ executor: 'constant-arrival-rate', rate, duration: '5s', preAllocatedVUs: 1, workload });
 const USERS = { executor: 'constant-vus', vus: 1, duration: '5s', workload };
-const FLOW = { ...atRate(1), workload: { kind: 'function', run: async () => {} } };
+const flowAt = (rate: number) => ({ ...atRate(rate), workload: { kind: 'function', run: async () => {} } });
 
 function begin(loads: object, canPause = true) {
   const engine = { canPause, flags: [] as string[] };
@@ -17,9 +17,10 @@ function begin(loads: object, canPause = true) {
 
 test.each([
   ['a light rate', { a: atRate(5_000) }, true],
-  ['rates that are high together', { a: atRate(6_000), b: atRate(6_000) }, false],
+  ['a high rate that is rehearsed', { a: atRate(30_000) }, true],
+  ['flows whose rates are high together', { a: flowAt(6_000), b: flowAt(6_000) }, false],
   ['a closed loop', { a: atRate(10), b: USERS }, false],
-  ['a light flow', { a: FLOW }, true],
+  ['a light flow', { a: flowAt(1) }, true],
 ])('with %s, the pause is %j', (_, loads, isPaused) => {
   expect(begin(loads).isPaused()).toBe(isPaused);
   expect(begin(loads, false).engine.flags).toEqual([]);

@@ -1,12 +1,13 @@
-// Pauses TurboFan, V8's top-tier compiler, during a light load. In the first ten seconds it compiles the generator on background
+// Pauses TurboFan, V8's top-tier compiler, during a load with arrival rates. In the first ten seconds it compiles the generator on background
 // threads, for several milliseconds at a time. On a small machine those threads keep the generator or the server from a core, which
-// raises the p99. A generator that is mostly idle is fast enough with the middle tier, Maglev.
+// raises the p99. A generator that is mostly idle is fast enough with the middle tier, Maglev, and so is one that has rehearsed.
 //
 // V8's flags apply to the whole process. So only `runPlan` uses this, where the process runs no system under test.
 
 import { setFlagsFromString } from 'node:v8';
-import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
+import { workloadKind } from '../../workloads/registry.ts';
 import { sum } from '../../../runtime/sum.ts';
 
 /** Highest rate, in operations a second, that counts as a light load. */
@@ -43,10 +44,9 @@ export class CompilerPause implements Disposable {
     this.#engine = engine;
   }
 
-  /** Begins the pause if the scenario has only arrival rates, which are light together. */
+  /** Begins the pause if the scenario has only arrival rates, and those that are not rehearsed are light together. */
   begin(scenario: ValidScenario): void {
-    const rate = sum(Object.values(scenario.loads), (load) => executorOf(load).demand(load).ratePerSecond ?? Infinity);
-    if (!this.#engine.canPause || rate > LIGHT_RATE) return;
+    if (!this.#engine.canPause || sum(Object.values(scenario.loads), findColdRate) > LIGHT_RATE) return;
     this.#isPaused = true;
     // Without the first flag, code that Maglev compiles during the pause would never reach TurboFan afterwards.
     this.#engine.setFlags('--force-emit-interrupt-budget-checks --no-turbofan');
@@ -68,4 +68,13 @@ export class CompilerPause implements Disposable {
   [Symbol.dispose](): void {
     this.end();
   }
+}
+
+/** Returns the operations a second that a load starts with code that no rehearsal compiles. A closed loop has no limit. */
+function findColdRate(load: ValidLoad): number {
+  const executor = executorOf(load);
+  const { ratePerSecond } = executor.demand(load);
+  if (ratePerSecond === undefined) return Infinity;
+  const isRehearsed = workloadKind(load.workload.kind).isRehearsed === true && executor.isRamp !== true;
+  return isRehearsed ? 0 : ratePerSecond;
 }

@@ -117,7 +117,8 @@ export class ArrivalRate implements Executor {
   }
 
   start(): void {
-    for (let at = 0; at < this.#load.preAllocatedVUs; at++) this.#free.push(this.#context.users.allocate());
+    // The schedule has begun, and allocating thousands of users would delay its first arrivals. The others are allocated on demand.
+    for (let at = 0; at < this.#concurrency; at++) this.#free.push(this.#context.users.allocate());
     this.#wait();
   }
 
