@@ -92,6 +92,23 @@ test('a benchmark that throws leaves the others of its file unaffected', { timeo
   expect(effects.unaffected.map(({ id }) => id)).toEqual(['a']);
 });
 
+test('a changed function affects a benchmark although an earlier one has made it hot', { timeout: 180_000 }, async () => {
+  const ids = ['a', 'b', 'c'];
+  const file = `import { slug } from '../lib.js';
+    export default { prepare: () => ({ benchmarks: ${JSON.stringify(ids)}.map((name) => ({ name, operation: () => slug(name) })) }) };`;
+  const tree = (ending: string) => ({
+    'bench/hot.js': file,
+    'lib.js': `export function slug(title) { return title.toLowerCase() + '${ending}'; }`,
+  });
+  using base = new Project(tree('1'));
+  using head = new Project(tree('2'));
+  const all = ids.map((id) => ({ id, files: { base: 'bench/hot.js', head: 'bench/hot.js' }, names: { base: id, head: id } }));
+  const trees = { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } };
+  const effects = await findEffects(all, { trees, clock: systemClock, signal: new AbortController().signal, onStep() {} });
+  expect(effects.unaffected).toEqual([]);
+  expect([...effects.reached.keys()]).toEqual(ids);
+});
+
 test('a file that an earlier benchmark built from a changed one counts as changed', { timeout: 180_000 }, async () => {
   const built = suite(
     "operation() {}, setUp: () => fs.existsSync('built') ? fs.readFileSync('built') : fs.copyFileSync('source', 'built')",

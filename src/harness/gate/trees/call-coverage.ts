@@ -40,14 +40,18 @@ export class CallCoverage {
     await this.#session.post('Debugger.enable');
     await this.#session.post('Debugger.setSkipAllPauses', { skip: true });
     await this.#session.post('Profiler.enable');
-    await this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+    await this.#startCounting();
   }
 
   /** Takes the calls since the last use. */
   async take(): Promise<TakenCalls> {
     const called: Record<string, CalledFunction[]> = {};
     const covered = new Map<LoadedScript, Profiler.FunctionCoverage[]>();
-    for (const { scriptId, url, functions } of (await this.#session.post('Profiler.takePreciseCoverage')).result) {
+    const { result } = await this.#session.post('Profiler.takePreciseCoverage');
+    // V8 leaves out a function without branches if only its optimised code has run since the last use. A benchmark would then
+    // seem not to call what an earlier one has made hot. Starting again discards all optimised code.
+    await this.#startCounting();
+    for (const { scriptId, url, functions } of result) {
       const path = toPath(url);
       if (!isAbsolute(path) || !(this.#wanted.has(path) || isUserFile(path))) continue;
       const script = await this.#findScript(scriptId, path);
@@ -77,6 +81,10 @@ export class CallCoverage {
       if (first !== undefined && this.#wanted.has(path) && others.every(({ text }) => text === first.text))
         scripts[path] = first.text;
     return scripts;
+  }
+
+  async #startCounting(): Promise<void> {
+    await this.#session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
   async #findScript(scriptId: string, path: string): Promise<LoadedScript> {
