@@ -139,6 +139,18 @@ test('the same times and quicker ones name no part', () => {
   }
 });
 
+test('a loop that was minor in BASE is new only if it has changed', () => {
+  const withLoop = (times: number, more = {}) => {
+    const sentence = `\`shop\` runs a query ${times} times.`;
+    const link = { to: 'log', member: 'shop' } as const;
+    const finding = { kind: 'n-plus-one', service: 'shop', sentence, conclusion: sentence, evidence: [], link, ...more };
+    return runOf(SLOW, { diagnosis: { findings: [finding], notKnown: [], summary: '' } });
+  };
+  const base = withLoop(15, { minor: true });
+  expect(JSON.stringify(compareRuns(base, withLoop(15)))).not.toContain('newFindings');
+  expect(JSON.stringify(compareRuns(base, withLoop(60)))).toContain('newFindings');
+});
+
 test('more calls and new findings are said, and stay text in markdown', () => {
   const link = { to: 'log', member: 'shop' } as const;
   const findings = [{ kind: 'n-plus-one', service: 'shop', sentence: '`shop` runs @all 60 times.', evidence: [], link }];

@@ -217,7 +217,10 @@ function compareCorrectness([base, head]: readonly [ScenarioResult, ScenarioResu
  */
 function newFindingsOf([base, head]: readonly [ScenarioResult, ScenarioResult]): NonNullable<Comparison['newFindings']> {
   const [known, found = []] = [base, head].map(({ diagnosis }) => diagnosis?.findings.filter(({ minor }) => minor === undefined));
+  // The same loop can be minor in one run only, because that depends on measured times.
+  const concluded = new Set(base.diagnosis?.findings.map(({ conclusion }) => conclusion));
   return found
+    .filter(({ conclusion }) => conclusion === undefined || !concluded.has(conclusion))
     .filter(({ kind, service }) => known?.every((each) => each.kind !== kind || each.service !== service) === true)
     .map(({ kind, sentence }) => ({ scenario: head.name, kind, sentence }));
 }
