@@ -14,7 +14,7 @@ function createMatrix(count: number): Resilience {
     evidence: ['no request got a response'],
     remedy: 'Set a timeout.',
     isAccepted: false,
-    repeat: { file: 'hangs.ts', command: 'run hangs.ts' },
+    repeat: { file: 'hangs.ts', command: 'run hangs.ts', variables: ['TOKEN'] },
   });
   const rows = FAILURES.map(({ name }): MatrixRow => ({
     id: `backend:db:${name}`,
@@ -40,6 +40,8 @@ test.skipIf(!isThereChromium)('the matrix fits into 1300 px, and one cause is sh
     expect(await page.locator('#finding-1 li:visible').count()).toBe(1);
     expect(await page.locator('.matrix a[href="./silent/run-1/report.html"]').count()).toBe(1);
     expect(await page.locator('.matrix a[href="#finding-1"]').count()).toBe(count === 40 ? count : 0);
+    expect(await page.getByText('To repeat it').first().innerText()).toMatch(/run hangs\.ts$/);
+    expect(await page.getByText('First set TOKEN').first().isVisible()).toBe(true);
     if (process.env['SHOT']) await page.screenshot({ path: `${process.env['SHOT']}-${count}.png` });
   }
 });

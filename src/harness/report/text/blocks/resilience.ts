@@ -172,9 +172,8 @@ export function groupDetails(group: WeaknessGroup, toHref: (path: string) => str
   const toRepeat = ({ repeat }: Weakness): Block[] => {
     const scenario = quoteLink('its scenario', toHref(repeat.file));
     return [
-      paragraph(phrase`To repeat it with ${scenario}: ${quoteName(repeat.command)} ${describeVariables(repeat)}`, {
-        tone: 'faint',
-      }),
+      paragraph(phrase`To repeat it with ${scenario}: ${quoteName(repeat.command)}`, { tone: 'faint' }),
+      paragraph(describeVariables(repeat), { tone: 'faint' }),
     ];
   };
   const shown = oneOfEachKind(group);
