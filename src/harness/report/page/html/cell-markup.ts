@@ -21,6 +21,11 @@ export function renderCell(cell: Phrase | MarkedCell = ''): Part {
   return tooltip === undefined ? content : markup`<span title="${tooltip}">${content}</span>`;
 }
 
+export function hasContent(cell: Phrase | MarkedCell = ''): boolean {
+  const { text, mark, aside, badges = [] } = asMarkedCell(cell);
+  return plainText(text) !== '' || mark !== undefined || aside !== undefined || badges.length > 0;
+}
+
 export function renderMark({ symbol, tone, word }: Mark): Markup {
   return markup`<strong class="${tone}"><span aria-hidden="true">${symbol}</span>${word !== undefined && markup`<span class="unseen">${word}:</span>`}</strong> `;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Outcome, unnamedColumn } from '../../text/layout/block.ts';
+import { type Outcome, type Table, unnamedColumn } from '../../text/layout/block.ts';
 import { quoteLink } from '../../text/layout/phrase.ts';
 import { markup } from './markup.ts';
 import { blockTable, outcomeBanner } from './page-renderer.ts';
@@ -18,6 +18,17 @@ test('rows share a footnote, and the texts of their cells cannot become markup',
   ]);
   expect(text).toMatch(/>name<\/th>[^]*<a href="#/);
   expect(text).not.toContain('<img');
+});
+
+test('a column without a heading on the screen is left out if all its cells are empty', () => {
+  const columns = ['name', 'figure', 'verdict'].map(unnamedColumn);
+  const listHeads = (figure: string) => {
+    const table: Table = { kind: 'table', columns, rows: [{ cells: ['parse', figure, 'slower'] }] };
+    const { text } = markup`${blockTable('Changes', table, { chartColumn: { at: 2, head: 'bars', charts: ['#'] } })}`;
+    return text.match(/(?<=<t[hd] [^>]*>)[^<]*/g);
+  };
+  expect(listHeads('')).toEqual(['name', 'bars', 'verdict', 'parse', '#', 'slower']);
+  expect(listHeads('p99')).toEqual(['name', 'figure', 'bars', 'verdict', 'parse', 'p99', '#', 'slower']);
 });
 
 test.each([

@@ -5,10 +5,12 @@ import {
   type Item,
   type List,
   type Paragraph,
+  type Row,
   type Section,
   type Table,
   type Tone,
   type Verbatim,
+  asMarkedCell,
   selectBlocks,
   type Outcome,
 } from '../../text/layout/block.ts';
@@ -17,7 +19,7 @@ import type { FileLink } from './file-link.ts';
 import { type Markup, type Part, isEmpty, markup } from './markup.ts';
 import { phraseMarkup } from './phrase-markup.ts';
 import { dataTable } from './tables.ts';
-import { emphasise, renderCell, renderMark } from './cell-markup.ts';
+import { emphasise, hasContent, renderCell, renderMark } from './cell-markup.ts';
 
 /** The parts of a section that only the page has. */
 export interface PageExtras {
@@ -129,10 +131,18 @@ function renderItem(item: Item, list: List, extras: PageExtras): Markup {
   return markup`<li>${content}</li>`;
 }
 
-/** A table without rows is left out. Only screen readers see `name`. */
-export function blockTable(name: string, { columns, rows }: Table, { chartColumn, ...extras }: PageExtras = {}): Part {
+/** A table without rows is left out, and so is an unnamed column without content. Only screen readers see `name`. */
+export function blockTable(name: string, table: Table, { chartColumn, ...extras }: PageExtras = {}): Part {
+  const { columns, rows } = chartColumn === undefined ? joinMarksToNames(table) : table;
   if (rows.length === 0) return undefined;
-  const insert = <T>(all: readonly T[], added: T): readonly T[] => (chartColumn ? all.toSpliced(chartColumn.at, 0, added) : all);
+  const isBlank = columns.map(({ head }, at) => at > 0 && head === '' && rows.every(({ cells }) => !hasContent(cells[at])));
+  const last = isBlank.lastIndexOf(false);
+  const arrange = <T>(all: readonly T[], chart: T): T[] => {
+    const arranged = all.filter((_, at) => !isBlank[at]);
+    if (chartColumn === undefined) return arranged;
+    const before = isBlank.slice(0, chartColumn.at).filter((each) => !each).length;
+    return arranged.toSpliced(before, 0, chart);
+  };
   const heads = columns.map(({ head, pageHead = head, align, above }) => ({
     head: pageHead,
     isNumber: align === 'right',
@@ -141,14 +151,28 @@ export function blockTable(name: string, { columns, rows }: Table, { chartColumn
   const notes = [...new Set(rows.flatMap(({ note }) => note?.text ?? []))];
   const lines = rows.map(({ cells, note, details = [], below, phase = '' }, at) => {
     const footnote = note?.text !== undefined && markup`<sup>${notes.indexOf(note.text) + 1}</sup>`;
-    const shown = columns.map((_, column): Part => [renderCell(cells[column]), column === columns.length - 1 && footnote]);
+    const shown = columns.map((_, column): Part => [renderCell(cells[column]), column === last && footnote]);
     const more = [details.length > 0 && markup`<ul>${listItems(details)}</ul>`, blockParts(below, name, extras)];
-    return { mood: phase, cells: insert(shown, chartColumn?.charts[at]), below: isEmpty(more) ? undefined : more };
+    return { mood: phase, cells: arrange(shown, chartColumn?.charts[at]), below: isEmpty(more) ? undefined : more };
   });
   return [
-    dataTable(name, insert(heads, { head: chartColumn?.head ?? '', isNumber: false }), lines),
+    dataTable(name, arrange(heads, { head: chartColumn?.head ?? '', isNumber: false }), lines),
     notes.length > 0 && markup`<ol class="note">${listItems(notes)}</ol>`,
   ];
+}
+
+/** The first column names a row, and stays in view on a phone. If it has only marks, they move into the second column. */
+function joinMarksToNames(table: Table): Table {
+  const [, second, ...others] = table.columns;
+  if (second === undefined) return table;
+  const rows: Row[] = [];
+  for (const row of table.rows) {
+    const [first = '', name = '', ...cells] = row.cells;
+    const { text, mark } = asMarkedCell(first);
+    if (mark === undefined || plainText(text) !== '') return table;
+    rows.push({ ...row, cells: [{ ...asMarkedCell(name), mark }, ...cells] });
+  }
+  return { ...table, columns: [{ ...second, align: 'left' }, ...others], rows };
 }
 
 /** Renders a table whose rows have a term, its value, and perhaps an explanation. */
