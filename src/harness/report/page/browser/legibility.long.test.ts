@@ -70,4 +70,15 @@ describe.skipIf(!isThereChromium)('in a browser', { timeout: 120_000 }, () => {
     expect.soft(await row.locator('th').innerText()).toMatch(/^✗[^]*90$/);
     expect.soft((await row.boundingBox()).height).toBeLessThan(4 * 20);
   });
+
+  test('the words of a violation wrap, unless they repeat a drawing', async () => {
+    const run = troubledRun();
+    const drawn = run.scenarios[1].checks[0];
+    const explanation = `event 807, 3.499s .. 3.671s, process 64: add 407, acknowledged, but not in the final read`;
+    run.scenarios[0].checks[0] = { ...drawn, violations: [], explanation };
+    const page = await open(run, PHONE);
+    const texts = page.locator('.violation pre');
+    expect(await texts.first().evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
+    expect(await texts.last().evaluate((text) => getComputedStyle(text).whiteSpace)).toBe('pre');
+  });
 });
