@@ -81,4 +81,13 @@ describe.skipIf(!isThereChromium)('in a browser', { timeout: 120_000 }, () => {
     expect(await texts.first().evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
     expect(await texts.last().evaluate((text) => getComputedStyle(text).whiteSpace)).toBe('pre');
   });
+
+  test('a chart whose last point lies after the end of the load does not look zoomed', async () => {
+    const run = sampleRun();
+    const [scenario] = run.scenarios;
+    const at = [1_000, 2_000, scenario.durationMs + 400];
+    scenario.memberResources = [{ member: 'api', service: 'api', source: 'proc', at, figures: { cpu: [0.5, 1, 1] } }];
+    const page = await open(run);
+    expect(await page.locator('#scenario-1-resources-cpu .zoom').innerText()).toBe('drag to zoom');
+  });
 });

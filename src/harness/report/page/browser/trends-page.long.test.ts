@@ -88,3 +88,31 @@ test.skipIf(!isThereChromium)('a recent step comes first, and its points open th
   await plot.click();
   await page.waitForURL(/run-2/, WITHIN);
 });
+
+test.skipIf(!isThereChromium)(
+  'the names of results neither overlap nor are cut off on a phone',
+  { timeout: 120_000 },
+  async () => {
+    const runs = [0, 1].map((at) => ({ ...sampleRun(), id: `run-${at}`, startedAt: `2026-01-01T12:0${at}:10.000Z` }));
+    await using browser = await startChromium();
+    const page = await browser.newPage({ viewport: { width: 390, height: 800 } });
+    // A canvas keeps no text, so record where each name is drawn.
+    const drawn = await page.evaluateHandle(() => {
+      const names = new Map<string, { left: number; right: number; room: number }>();
+      CanvasRenderingContext2D.prototype.fillText = function (text, x) {
+        const half = this.measureText(text).width / 2;
+        if (text.startsWith('2026') && this.canvas === document.querySelector('canvas'))
+          names.set(text, { left: x - half, right: x + half, room: this.canvas.width });
+      };
+      return names;
+    });
+    await page.setContent(renderTrendsPage(trendsOf(runs, { refused: [] })));
+    await expect.poll(() => drawn.evaluate((names) => names.size), WITHIN).toBeGreaterThan(0);
+    let end = 0;
+    for (const { left, right, room } of await drawn.evaluate((names) => [...names.values()])) {
+      expect(left).toBeGreaterThanOrEqual(end);
+      expect(right).toBeLessThanOrEqual(room);
+      end = right;
+    }
+  },
+);

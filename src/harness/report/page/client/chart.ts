@@ -70,13 +70,13 @@ export function frameOf(element: HTMLElement, { height, group }: { height: numbe
 
 export function timeScale(shown: Shown<{ readonly at: readonly number[] }>): Plot.Scale {
   // Unless zoomed in, extend the axis to the whole scenario. The data alone would not reach the ends, because each point lies in
-  // the middle of its second.
+  // the middle of its second. A reading of the resources may also lie after the end.
   return {
     time: false,
     range: (_, min, max) => {
       const { data, moments } = shown;
       const [first = 0, last = 0] = [data.at[0], data.at.at(-1)];
-      return min <= first && max >= last ? [0, moments?.endS ?? last] : [min, max];
+      return min <= first && max >= last ? [0, Math.max(moments?.endS ?? 0, last)] : [min, max];
     },
   };
 }
@@ -108,9 +108,10 @@ export function xAxis(chart: Pick<ChartData, 'x' | 'names'>): Plot.Axis {
   }
   if (x !== 'rarity') {
     const values = (_: Plot, splits: number[]) => splits.map((at) => positionText(chart, at));
+    const splits: Plot.Axis.Splits = (plot, _, min, max) => chooseNamedResults(plot, chart, min, max);
     const steps = {
       time: { incrs: TIME_STEPS },
-      result: { incrs: RESULT_STEPS, space: 120 },
+      result: { incrs: RESULT_STEPS, space: 1, splits },
       setting: { incrs: RESULT_STEPS },
       rate: {},
     };
@@ -123,6 +124,28 @@ export function xAxis(chart: Pick<ChartData, 'x' | 'names'>): Plot.Axis {
     filter: (_, splits) => splits,
     values: (_, splits) => splits.map((at) => (at === 1 ? 'min' : `p${percentileText(at)}`)),
   };
+}
+
+/** Smallest distance between two names on an axis, in pixels. */
+const NAME_GAP = 24;
+
+/** Returns the positions of the results whose names fit side by side within the chart. uPlot does not measure labels. */
+function chooseNamedResults({ ctx, width }: Plot, chart: Pick<ChartData, 'x' | 'names'>, min: number, max: number): number[] {
+  const pixelsPerResult = (width - LEFT - RIGHT) / (max - min);
+  const chosen: number[] = [];
+  let freeFrom = 0;
+  ctx.save();
+  ctx.font = FONT;
+  for (let at = Math.ceil(min); at <= max; at++) {
+    const middle = LEFT + (at - min) * pixelsPerResult;
+    const half = ctx.measureText(positionText(chart, at)).width / 2;
+    if (middle - half < freeFrom || middle + half > width) continue;
+    chosen.push(at);
+    freeFrom = middle + half + NAME_GAP;
+  }
+  ctx.restore();
+  // If no name fits, the one in the middle loses the least.
+  return chosen.length > 0 ? chosen : [Math.floor((min + max) / 2)];
 }
 
 export function yAxis(chart: Pick<ChartData, 'unit'> & Partial<Pick<ChartData, 'scale'>>): Plot.Axis {
