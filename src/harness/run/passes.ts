@@ -152,7 +152,7 @@ async function runBothPasses(
   const surveyed = { result, calls: evidence.calls };
   const { scenario: fitted = scenario, note } = (result.survey && fit?.resize(scenario, result.survey)) ?? {};
   onResize?.(fitted, note);
-  const timed = toTimedScenario(fitted);
+  const timed = toTimedScenario(fitted, result.ledger);
   const withoutTimes = (reason: string): ScenarioResult => ({
     ...failedResult(timed, seed, startedWallMs, reason),
     ...describeSurveyPass(surveyed),

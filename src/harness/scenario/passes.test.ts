@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SQLITE } from '../links/call-report.ts';
 import { toSurveyScenario, toTimedScenario } from './passes.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 
@@ -49,6 +50,40 @@ test('the timed pass reads no calls, and judges them only after a survey', () =>
   expect(toTimedScenario(scenario)).toMatchObject({ readCalls: false, countCalls: undefined, loads: scenario.loads });
   expect(metricsOf(toTimedScenario(scenario))).toEqual(['calls', 'response_time']);
   expect(metricsOf(toTimedScenario(withOverrides(scenario, { passes: 'timed' })))).toEqual(['response_time']);
+});
+
+const crash = { kind: 'crash', target: 'api' };
+const crashes = { faults: [{ ...crash, at: '30s', duration: '1s' }] };
+const effect = {
+  id: 'a',
+  from: 'worker',
+  to: 'db',
+  name: 'INSERT INTO receipts VALUES (?)',
+  unit: 'rows',
+  causes: [{ id: 'b', load: 'users', name: 'POST /orders', times: 1 }],
+  delayMs: 10,
+  maxBytes: 100,
+  isCumulative: true,
+};
+const ledgerWith = (more = {}) => ({ entries: [{ effect, missing: 0, twice: 0, surplus: 0, isActive: false, ...more }] });
+
+test.for([
+  ['faults and background work', true, crashes, ledgerWith()],
+  ['a nemesis and background work', true, { nemesis: { mix: [crash], every: '10s', lasts: '1s' } }, ledgerWith()],
+  ['faults and a backlog', true, crashes, ledgerWith({ missing: 5, isActive: true })],
+  ['faults and listed effects', true, { ...crashes, backgroundWork: { effects: [effect] } }, undefined],
+  ['a threshold on drain_time', true, { thresholds: { drain_time: ['max<5s'] } }, undefined],
+  ['no faults', false, {}, ledgerWith()],
+  ['listed effects, but no faults', false, { backgroundWork: { effects: [effect] } }, undefined],
+  ['no background work', false, crashes, undefined],
+  ['debounced work', false, crashes, ledgerWith({ missing: 5 })],
+  ['work of an assumed ratio', false, crashes, ledgerWith({ effect: { ...effect, isAssumed: true } })],
+  ['work in SQLite', false, crashes, ledgerWith({ effect: { ...effect, to: SQLITE } })],
+  ['calls turned off', false, { ...crashes, readCalls: false }, ledgerWith()],
+  ['no time to drain', false, { ...crashes, backgroundWork: { drainTimeout: '0s' } }, ledgerWith()],
+  ['an empty list of effects', false, { ...crashes, backgroundWork: { effects: [] } }, ledgerWith()],
+] as const)('with %s, whether the timed pass reads calls is %s', ([, readsCalls, options, ofSurvey]) => {
+  expect(toTimedScenario(scenarioOf({ users }, options), ofSurvey).readCalls).toBe(readsCalls);
 });
 
 test.for([

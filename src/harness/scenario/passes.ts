@@ -1,6 +1,8 @@
 // Derives the scenarios of the two passes from the user's: the survey, which reads calls, and the timed pass, which measures times.
 
 import { SCRIPT_FLAGS, scriptFlagsOf } from '../k6/given-variables.ts';
+import type { LedgerResult } from '../result/parts/ledger.ts';
+import { checksWorkUnderFaults } from './expected-effects.ts';
 import { resizeLoad } from './load-overrides.ts';
 import { isChecked, type ScenarioData, type ValidLoad, type ValidScenario } from './valid-scenario.ts';
 
@@ -46,10 +48,15 @@ export function toSurveyScenario(scenario: ValidScenario, operationTimeoutMs = s
   };
 }
 
-/** Returns the scenario of the timed pass. Its services connect directly, unless a fault or a threshold on `drain_time` needs links. */
-export function toTimedScenario(scenario: ValidScenario): ValidScenario {
+/**
+ * Returns the scenario of the timed pass. It reads calls only to count background work: for a threshold on `drain_time`, or because
+ * faults may lose or repeat that work. Otherwise its services connect directly, unless a fault needs links.
+ * @param ofSurvey the survey's ledger, if there was a survey and it found background work
+ */
+export function toTimedScenario(scenario: ValidScenario, ofSurvey?: LedgerResult): ValidScenario {
   const thresholds = scenario.thresholds.filter((each) => hasSurveyPass(scenario) || !isOnCalls(each));
-  const readCalls = scenario.readCalls !== false && thresholds.some(({ selector }) => selector.name === 'drain_time');
+  const limitsDrainTime = thresholds.some(({ selector }) => selector.name === 'drain_time');
+  const readCalls = scenario.readCalls !== false && (limitsDrainTime || checksWorkUnderFaults(scenario, ofSurvey));
   return { ...scenario, thresholds, readCalls, countCalls: undefined };
 }
 

@@ -83,6 +83,30 @@ for (let jobs = 0, emptyPolls = 0, retries = 0; ; )
   expect(running.out().includes('may have lost work')).toBe(code === 96);
 });
 
+test('with two passes, a job that a crash of its worker loses fails the run', { tags: 'nightly' }, async () => {
+  // The second start of the worker is that of the timed pass. It holds its first job until it is killed.
+  const worker = `${CALL} import { appendFileSync, readFileSync } from 'node:fs';
+appendFileSync('starts.txt', 'x');
+const holdsJob = readFileSync('starts.txt').length === 2;
+await call('HEAD', '/jobs'); console.log('started');
+for (;;)
+  if (!(await call('GET', '/jobs'))) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  else if (holdsJob) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  else await call('POST', '/receipts');`;
+  const faults = "faults: [{ kind: 'crash', target: 'worker', at: '3s', duration: '500ms' }]";
+  const scenario = FILES['shop.ts']
+    .replace(/thresholds: .*/, `passes: 'both', ${faults}, backgroundWork: { drainTimeout: '15s' },`)
+    .replace(/executor: .* iterations: 20/, "executor: 'constant-arrival-rate', rate: 10, duration: '7s', preAllocatedVUs: 70");
+  using project = new Project({ ...FILES, 'worker.mjs': worker, 'shop.ts': scenario });
+  const running = start(['run', 'shop.ts'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(99);
+  expect(running.out()).toContain('Unfinished work in worker: 1 of');
+  const [file = ''] = globSync(join(project.folder, 'results/*/run.json'));
+  const { linkUse, notes } = JSON.parse(readFileSync(file, 'utf8')).scenarios[0];
+  expect(linkUse.used).toBe(true);
+  expect(notes).toContainEqual(expect.stringContaining('to check whether the faults lose or repeat background work'));
+});
+
 test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {
   using project = new Project(FILES);
   const running = start(['run', 'shop.ts'], { cwd: project.folder });

@@ -12,20 +12,23 @@ import { type DrainedLoad, listUnsteadyWrites, summariseLedger } from '../../../
 import type { Ledger } from '../../../observe/ledger/ledger.ts';
 import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/recorded-writes.ts';
 import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
-import { type Effect, isExact, type LedgerEntry, type LedgerResult } from '../../../result/parts/ledger.ts';
+import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
+import { checksWorkUnderFaults, listExpectedEffects } from '../../../scenario/expected-effects.ts';
 import { describeOpenEffects, describeOpenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
 import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
 import { WorkWatch } from '../../../survey/effects/work-watch.ts';
 import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
 import type { RunStage } from '../../stage.ts';
-import { SQLITE } from '../../../links/call-report.ts';
 import type { Observation, Observer } from '../observer.ts';
 import { createSender } from './create-survey.ts';
 import type { RunLinks } from './run-links.ts';
 
 /** The jobs of `setup` have ended after this much silence. */
 const SETUP_SILENCE_MS = 1_000;
+
+const WHY_LINKS =
+  'the timed pass ran with proxies between the services, to check whether the faults lose or repeat background work';
 
 interface ClosedLedger {
   readonly ledger: Ledger;
@@ -36,26 +39,24 @@ interface ClosedLedger {
 /** This observer must follow that of the links, whose survey it reads. */
 export class RunLedger implements Observer {
   readonly #links: Pick<RunLinks, 'calls' | 'routeNames'>;
+  readonly #notes: string[] = [];
   #watch: WorkWatch | undefined;
   #effects: readonly Effect[] = [];
   #closed: ClosedLedger | undefined;
-  #assumptions: readonly string[] = [];
   #stage: RunStage = 'setting-up';
 
   constructor(links: Pick<RunLinks, 'calls' | 'routeNames'>) {
     this.#links = links;
   }
 
-  async attach({ scenario: { backgroundWork, faults, nemesis }, options }: LaunchedRun): Promise<void> {
+  async attach({ scenario, options }: LaunchedRun): Promise<void> {
+    const { backgroundWork } = scenario;
     const { clock, signal, onStep, surveyed, startedSystem } = options;
     const links = this.#links.calls;
     if (links === undefined || backgroundWork?.drainTimeout === 0 || backgroundWork?.effects?.length === 0) return;
-    // The timed pass has no agents, so the writes to SQLite would seem lost.
-    const ofSurvey = surveyed?.result.ledger?.entries
-      .filter((entry) => (faults.length === 0 && nemesis === undefined) || isBalanced(entry))
-      .map(({ effect }) => effect)
-      .filter((effect) => isExact(effect) && effect.to !== SQLITE);
-    this.#effects = backgroundWork?.effects ?? ofSurvey ?? [];
+    this.#effects = listExpectedEffects(scenario, surveyed?.result.ledger);
+    const isTimedPass = scenario.passes === 'both' || scenario.passes === 'timed';
+    if (isTimedPass && checksWorkUnderFaults(scenario, surveyed?.result.ledger)) this.#notes.push(WHY_LINKS);
     const watch = new WorkWatch({ links, clock, signal, onProgress: (text) => onStep(text, this.#stage) });
     this.#watch = links.listener = watch;
     await watch.begin(startedSystem === undefined);
@@ -131,7 +132,7 @@ export class RunLedger implements Observer {
       );
     // `resilience` records details, and states its assumptions itself.
     if (scenario.recordDetails !== true)
-      this.#assumptions = describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name));
+      this.#notes.push(...describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name)));
     const closedMs = options.clock.wallTime();
     watch.restart();
     if (watch.isSpoiled || this.#effects.length + doubtful.length + ledger.listBackgroundWrites().length === 0) return;
@@ -181,9 +182,9 @@ export class RunLedger implements Observer {
     const closed = this.#closed;
     const summary =
       closed && summariseLedger(closed.ledger, balanceEffects(this.#effects, closed.ledger, closed.findRecorded), closed.load);
-    if (summary === undefined) return { notes: this.#assumptions };
+    if (summary === undefined) return { notes: this.#notes };
     const ledger = this.#hideValues(summary);
-    const notes = [...this.#assumptions];
+    const notes = [...this.#notes];
     return {
       evidence: { ledger },
       describe(result) {
@@ -234,11 +235,6 @@ function describeWithoutRatio(writes: readonly CallAccount[], ledger: Ledger, { 
   const learned = learnFromTotals(ledger, nowMs).filter(({ isAssumed }) => isAssumed !== true);
   const open = writes.find(({ id }) => !learned.some((effect) => effect.id === id));
   return open && `${open.call.from} has had errors, and may try again`;
-}
-
-/** A write whose count was off even without a fault, as after a debounce, cannot show what a fault has lost or repeated. */
-function isBalanced({ missing, twice, surplus, isActive }: LedgerEntry): boolean {
-  return twice + surplus === 0 && (missing === 0 || isActive);
 }
 
 function mergeEffects(preferred: readonly Effect[], others: readonly Effect[]): Effect[] {
