@@ -120,6 +120,11 @@ export function isRetryable(answer: Answer): boolean {
   return answer.outcome !== 'ok' && !/^HTTP_(?!408|429)[1-4]/.test(answer.code);
 }
 
+/** Whether a failure may mean that the system is down. Any HTTP status shows that it serves, except those of a gateway. */
+export function suggestsOutage(answer: Answer): boolean {
+  return answer.outcome !== 'ok' && !/^HTTP_(?!50[234])/.test(answer.code);
+}
+
 /** The start of an operation. All instants are milliseconds from the start of the scenario. */
 export interface InvokeEvent {
   readonly type: 'invoke';

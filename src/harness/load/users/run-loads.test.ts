@@ -155,6 +155,17 @@ describe('closed loop', () => {
     expect(outcome.ends.every(({ scheduledMs, sentMs }) => scheduledMs === sentMs)).toBe(true);
   });
 
+  test.for([
+    ['HTTP_500', 200],
+    ['HTTP_404', 200],
+    ['HTTP_503', 10],
+  ] as const)('a user that gets %s within half a millisecond starts %i operations in 100 ms', async ([code, started]) => {
+    const clock = new VirtualClock();
+    const fail: Invoke = () => new Promise((resolve) => clock.schedule(0.5, () => resolve({ outcome: 'fail', code })));
+    const { report } = await run(clock, scenarioOf({ a: closedLoop(1, '100ms') }), fail);
+    expect(report.loads).toMatchObject([{ started }]);
+  });
+
   test('a system that refuses at once is asked again after a pause, not in a busy loop', async () => {
     const clock = new VirtualClock();
     const refuse: Invoke = () => Promise.resolve({ outcome: 'fail', code: 'connection-refused' });

@@ -12,6 +12,7 @@ import {
   type LoadEvent,
   type PlannedOperation,
   type Step,
+  suggestsOutage,
 } from '../../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Caller, Driver, ResolveAnswer } from '../../workloads/driver.ts';
@@ -209,8 +210,9 @@ export class VirtualUsers implements Users {
     user.operation = undefined;
     user.trace = undefined;
     user.endedMs = atMs;
-    user.failed = outcome !== 'ok';
-    user.mayRetry = user.failed ? isRetryable(answer) : answer.hasRetryableRequest === true;
+    const failed = outcome !== 'ok';
+    user.metOutage = failed && suggestsOutage(answer);
+    user.mayRetry = failed ? isRetryable(answer) : answer.hasRetryableRequest === true;
     this.#busy--;
     this.#plan.learn(operation, answer);
     this.#context.emit({
@@ -254,9 +256,9 @@ export class VirtualUser implements User, Caller {
   sentMs = 0;
   /** Whether the history has the operation's `invoke` event. */
   isInHistory = true;
-  /** When the user's last operation ended, and whether it ended in an error. */
+  /** When the user's last operation ended, and whether its error suggests that the system is down. */
   endedMs = 0;
-  failed = false;
+  metOutage = false;
   mayRetry = false;
   readonly #ended: (user: VirtualUser, answer: Answer) => void;
 

@@ -40,6 +40,16 @@ describe('ramping arrivals', () => {
   });
 });
 
+test('thousands of preallocated users are made only when arrivals need them', async () => {
+  const stages = [{ target: 1_000, duration: '1s' }];
+  const scenario = scenarioOf({ a: ramp(stages, { startRate: 1_000, preAllocatedVUs: 10_000, maxVUs: 10_000 }) });
+  const clock = new VirtualClock();
+  const quick = await run(clock, scenario, fakeServer(clock, 5));
+  expect(quick.report.loads[0]?.virtualUsers).toBeLessThan(100);
+  const stalled = await run(new VirtualClock(), scenario, deafServer);
+  expect(stalled.report.loads).toMatchObject([{ started: 1_000, dropped: 0, virtualUsers: 1_000 }]);
+});
+
 describe('a generator that is 200 arrivals late', () => {
   const scenario = scenarioOf({
     a: ramp([{ target: 1_000, duration: '1s' }], { startRate: 1_000, preAllocatedVUs: 1, maxVUs: 1_000 }),

@@ -68,7 +68,7 @@ export class ClosedLoop {
   }
 
   freed(user: User): void {
-    const refused = user.failed && user.endedMs - user.sentMs < REFUSED_WITHIN_MS;
+    const refused = user.metOutage && user.endedMs - user.sentMs < REFUSED_WITHIN_MS;
     if (!refused) return this.begin(user, user.endedMs);
     this.#refused++;
     this.at(user.endedMs + REFUSED_PAUSE_MS, () => {

@@ -12,10 +12,10 @@ export interface User {
   readonly index: number;
   /** The operation in flight. Undefined while the user is free. */
   readonly operation: unknown;
-  /** When the user's last operation started and ended, and whether it failed. */
+  /** When the user's last operation started and ended, and whether its error suggests that the system is down. */
   readonly sentMs: number;
   readonly endedMs: number;
-  readonly failed: boolean;
+  readonly metOutage: boolean;
   /** Whether the last operation, or a request in it, failed in a way that callers retry. */
   readonly mayRetry?: boolean;
 }
