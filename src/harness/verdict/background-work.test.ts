@@ -13,6 +13,7 @@ function withWork({ effect, pass, hasFault = false, ...counts }, more = {}) {
 }
 const logsError = { logPatterns: [{ member: 'worker', level: 'error', example: 'Error: no stock', count: 2, lastMs: 5 }] };
 const verified = { checks: [{ checker: 'verify', hook: 'verify', verdict: 'valid' }] };
+const readsCalls = { configuration: { readCalls: true, faults: [{ kind: 'crash' }] } };
 const stopped = { casualties: [{ member: 'db', what: 'ended', atMs: 5_500, reason: '', lastLines: [], excused: true }] };
 
 test('lost and repeated work fail the run', () => {
@@ -33,6 +34,11 @@ test.for([
   ['a retry may still come', { missing: 2, failed: 2 }, { configuration: { backgroundWork: { drainTimeout: 60_000 } } }, []],
   ['the ratio is a guess', { missing: 2, failed: 2, effect: { isShared: true } }, {}, []],
   ['the ledger is that of the survey', { missing: 2, hasFault: true, pass: 'survey' }, {}, []],
+  ['the worker still works after a fault', { missing: 2, isActive: true, hasFault: true }, {}, [96]],
+  ['it still works after a fault, and verify holds', { missing: 2, isActive: true, hasFault: true }, verified, []],
+  ['the timed pass could not read the calls that it wanted', { hasFault: true, pass: 'survey' }, readsCalls, [96]],
+  ['it could not read them, and verify holds', { hasFault: true, pass: 'survey' }, { ...readsCalls, ...verified }, []],
+  ['it could not read them, and the work is debounced', { missing: 2, hasFault: true, pass: 'survey' }, readsCalls, []],
   ['a member may stay down', { missing: 2, hasFault: true }, stopped, []],
   ['some requests cause more writes than others', { twice: 2 }, {}, []],
   ['verify holds, but a row was added twice', { twice: 2, hasFault: true }, verified, [99]],

@@ -9,13 +9,21 @@ import { isExact, type LedgerEntry, type LedgerResult } from '../result/parts/le
 import type { Reason, ReasonOf } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
+import { checksWorkUnderFaults, listExpectedEffects } from '../scenario/expected-effects.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { canBeJudged } from './recovery-evidence.ts';
 
-type WorkReason = ReasonOf<'unfinished-work' | 'doubtful-work'>;
+type WorkReason = ReasonOf<'unfinished-work' | 'doubtful-work' | 'unchecked-work'>;
+
+const WORK_REASONS: ReadonlySet<Reason['kind']> = new Set([
+  'unfinished-work',
+  'repeated-work',
+  'doubtful-work',
+  'unchecked-work',
+]);
 
 export function isAboutWork(reason: Reason): reason is WorkReason {
-  return reason.kind === 'unfinished-work' || reason.kind === 'repeated-work' || reason.kind === 'doubtful-work';
+  return WORK_REASONS.has(reason.kind);
 }
 
 /**
@@ -29,7 +37,8 @@ export function isRepeatVerified({ effect }: LedgerEntry, result: Pick<ScenarioR
 /** Returns at most one reason of each kind for a worker. The survey's ledger is judged with the result of its own system. */
 export function judgeBackgroundWork(scenario: ScenarioResult): WorkReason[] {
   const { ledger, status, faults } = scenario;
-  if (ledger === undefined || ledger.pass === 'survey' || status !== 'complete' || !canBeJudged(scenario, Infinity)) return [];
+  if (ledger === undefined || status !== 'complete' || !canBeJudged(scenario, Infinity)) return [];
+  if (ledger.pass === 'survey') return doubtUncheckedWork(ledger, scenario);
   // A failed job may wait for its retry. The run waits for that in full after a fault, and after the errors that it saw in time.
   const { backgroundWork } = scenario.configuration as Partial<ValidScenario>;
   const hasWaited = faults.length > 0 || ledger.waitedMs >= (backgroundWork?.drainTimeout ?? DRAIN_TIMEOUT_MS.healthy);
@@ -41,7 +50,28 @@ export function judgeBackgroundWork(scenario: ScenarioResult): WorkReason[] {
     // Without a fault, further writes may only show that some requests have more work than others.
     ...report('repeated-work', (entry) => (faults.length > 0 && !isRepeatVerified(entry, scenario) ? entry.twice : 0)),
   ];
-  return certain.length > 0 ? certain : doubtUnsteadyWork(ledger, scenario);
+  if (certain.length > 0) return certain;
+  return [...doubtUncheckedWork(ledger, scenario), ...doubtUnsteadyWork(ledger, scenario)];
+}
+
+/** A fault may have lost work that the timed pass could not count, as on the switch, or that a backlog still hides. */
+function doubtUncheckedWork(ledger: LedgerResult, scenario: ScenarioResult): WorkReason[] {
+  if (scenario.faults.length === 0 || isVerified(scenario)) return [];
+  const entry = ledger.pass === 'survey' ? findUncounted(ledger, scenario) : ledger.entries.findIndex(isHiddenByBacklog);
+  return entry === -1 ? [] : [{ kind: 'unchecked-work', exitCode: EXIT.invalid, entry }];
+}
+
+/** Returns the index of the survey's first entry that the timed pass was meant to count too, or -1. */
+function findUncounted(ofSurvey: LedgerResult, { configuration }: ScenarioResult): number {
+  const timed = configuration as Partial<ValidScenario>;
+  const planned = { faults: [], ...timed };
+  if (timed.readCalls !== true || !checksWorkUnderFaults(planned, ofSurvey)) return -1;
+  const expected = listExpectedEffects(planned, ofSurvey);
+  return ofSurvey.entries.findIndex(({ effect }) => expected.some(({ id }) => id === effect.id));
+}
+
+function isHiddenByBacklog({ effect, missing, isActive }: LedgerEntry): boolean {
+  return isExact(effect) && missing > 0 && isActive;
 }
 
 /**

@@ -17,6 +17,7 @@ const DOUBTS: ReadonlySet<Reason['kind']> = new Set([
   'undecided-threshold',
   'recovery-unknown',
   'doubtful-work',
+  'unchecked-work',
 ]);
 
 /** Whether a reason shows a wrong, failing or slow system. Any other reason is a warning, or says that the run shows nothing. */
@@ -27,7 +28,7 @@ export function blamesSystem({ kind, exitCode }: Reason): boolean {
 /** Whether a doubt leaves only its own question open, and says nothing against the rest of the measurement. */
 export function isLocalDoubt(reason: Reason, { thresholds }: ScenarioResult): boolean {
   if (reason.kind === 'recovery-unknown') return reason.wasHardlyTried === true;
-  if (reason.kind === 'doubtful-work') return true;
+  if (reason.kind === 'doubtful-work' || reason.kind === 'unchecked-work') return true;
   const result = reason.kind === 'undecided-threshold' ? thresholds[reason.threshold] : undefined;
   return (
     reason.kind === 'ambiguous-threshold' || reason.kind === 'low-percentile' || (result !== undefined && isUnmeasured(result))

@@ -144,6 +144,8 @@ function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | unde
     case 'unfinished-work':
     case 'repeated-work':
       return `${scenario.ledger?.entries[reason.entry]?.effect.from} has no ${reason.kind.replace('-', ' ')}`;
+    case 'unchecked-work':
+      return `${scenario.ledger?.entries[reason.entry]?.effect.from} has no unfinished work`;
     case 'doubtful-work':
       return `${scenario.ledger?.unsteady[reason.write]?.from} has no unfinished work`;
     case 'still-slow':

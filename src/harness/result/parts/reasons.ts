@@ -90,6 +90,9 @@ export const reason = z.discriminatedUnion('kind', [
     .strictObject({ kind: z.enum(['unfinished-work', 'repeated-work']), exitCode, entry: indexInto('ledger.entries') })
     .describe('The background work of accepted requests was lost, or done twice'),
   z
+    .strictObject({ kind: z.literal('unchecked-work'), exitCode, entry: indexInto('ledger.entries') })
+    .describe('Faults may have lost background work, but its writes were not counted, or the worker had not finished'),
+  z
     .strictObject({ kind: z.literal('doubtful-work'), exitCode, write: indexInto('ledger.unsteady') })
     .describe('A worker has had errors, and its writes have no ratio that could show whether it lost work'),
   z

@@ -90,6 +90,8 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'unfinished-work':
     case 'repeated-work':
       return describeWork(reason, scenario);
+    case 'unchecked-work':
+      return describeUncheckedWork(reason, scenario);
     case 'doubtful-work': {
       const ledger = known(scenario.ledger, 'the ledger of a reason');
       const write = known(ledger.unsteady[reason.write], 'the write of a reason');
@@ -164,6 +166,14 @@ function describeBreakdown({ statusReason = 'no reason given', invalid }: Scenar
   // Use only the first line. Further lines may contain a program's output, which is shown in the scenario's section.
   const [why = ''] = statusReason.split('\n');
   return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
+}
+
+function describeUncheckedWork({ entry }: ReasonOf<'unchecked-work'>, { ledger }: ScenarioResult): string {
+  const { effect, missing } = known(ledger?.entries[entry], 'the entry of a reason');
+  const doubt = `the faults may have lost work of \`${effect.from}\``;
+  if (ledger?.pass === 'survey')
+    return `${doubt}, whose calls could not be read under them. Give containers network: 'links', or check the jobs' results in a scenario's verify`;
+  return `${doubt}, which lacked ${plural(missing, 'write')} and was still working when the wait ended. Raise the scenario's backgroundWork.drainTimeout, or lower the rate`;
 }
 
 function describeWork({ kind, entry: at }: ReasonOf<'unfinished-work'>, { ledger }: ScenarioResult): string {

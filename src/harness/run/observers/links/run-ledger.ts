@@ -56,7 +56,7 @@ export class RunLedger implements Observer {
     if (links === undefined || backgroundWork?.drainTimeout === 0 || backgroundWork?.effects?.length === 0) return;
     this.#effects = listExpectedEffects(scenario, surveyed?.result.ledger);
     const isTimedPass = scenario.passes === 'both' || scenario.passes === 'timed';
-    if (isTimedPass && checksWorkUnderFaults(scenario, surveyed?.result.ledger)) this.#notes.push(WHY_LINKS);
+    if (isTimedPass && links.hasLinks && checksWorkUnderFaults(scenario, surveyed?.result.ledger)) this.#notes.push(WHY_LINKS);
     const watch = new WorkWatch({ links, clock, signal, onProgress: (text) => onStep(text, this.#stage) });
     this.#watch = links.listener = watch;
     await watch.begin(startedSystem === undefined);
