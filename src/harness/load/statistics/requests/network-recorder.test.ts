@@ -70,3 +70,11 @@ test('statuses are counted by request, also accepted ones, unless no response wa
     undefined,
   ]);
 });
+
+test('a load without any response counts as having no status, beside a load that has responses', () => {
+  const recorder = new NetworkRecorder(() => 'baseline');
+  recorder.ended(ended(0, { load: 'b', outcome: 'fail', exchange: {} }));
+  expect(recorder.results()[0]?.statuses).toBeUndefined();
+  recorder.ended(ended(0, { exchange: { status: 200 } }));
+  expect(recorder.results()[0]?.statuses).toEqual([{ name: 'GET', ok: 0, failed: 1 }]);
+});

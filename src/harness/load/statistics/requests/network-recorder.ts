@@ -78,12 +78,13 @@ export class NetworkRecorder implements Listener {
 
   /** Returns a result for each load that has used the network. */
   results(): NetworkResult[] {
+    const hasStatus = [...this.#loads.values()].some(({ statuses }) => statuses.hasStatus);
     return [...this.#loads].map(([load, { times, redirects, statuses, bytesBySecond, tlsHandshakes, ...counts }]) => ({
       load,
       ...counts,
       ...(tlsHandshakes > 0 && { tlsHandshakes }),
       bytesBySecond: structuredClone(bytesBySecond),
-      ...statuses.result(),
+      ...statuses.result(hasStatus),
       ...redirects.result(),
       ...Object.fromEntries(PARTS.flatMap((part) => timesOf(part, times[part]))),
     }));

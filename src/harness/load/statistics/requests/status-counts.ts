@@ -16,10 +16,17 @@ export class StatusCounts {
     if (isOk && bytesReceived > 0) counts.okBytes = (counts.okBytes ?? 0) + bytesReceived;
   }
 
-  /** Returns the field `statuses`, unless no request had an HTTP response. */
-  result(): Pick<NetworkResult, 'statuses'> {
+  get hasStatus(): boolean {
+    return [...this.#names.values()].flat().some(({ status }) => status !== undefined);
+  }
+
+  /**
+   * Returns the field `statuses`, unless no request had an HTTP response.
+   * @param isBesideHttp whether any load had one. The totals of all loads then need a load whose requests all failed
+   */
+  result(isBesideHttp: boolean): Pick<NetworkResult, 'statuses'> {
     const statuses = [...this.#names.values()].flat().map((counts) => ({ ...counts }));
-    return statuses.some(({ status }) => status !== undefined) ? { statuses } : {};
+    return this.hasStatus || (isBesideHttp && statuses.every(({ ok }) => ok === 0)) ? { statuses } : {};
   }
 
   #find(name: string, status: number | undefined): StatusCount {
