@@ -21,7 +21,7 @@ export function summariseVariant(variant: number, readings: readonly RoundReadin
     variant,
     samples,
     ...(samples.length > 0 && { value: medianOf(samples) }),
-    ...(worst && { problem: worst.problem }),
+    ...(worst?.problem && { problem: withRounds(worst.problem, readings) }),
     ...(loads.length > 0 && { load: mergeLoads(loads) }),
     ...(limit && { limit }),
     ...(report !== undefined && { report }),
@@ -34,6 +34,13 @@ function findWorstReading(readings: readonly RoundReading[]): RoundReading | und
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+/** The reason of a broken threshold has the figures of one round, while the row has those of all. */
+function withRounds(problem: VariantProblem, readings: readonly RoundReading[]): VariantProblem {
+  const count = readings.filter((each) => each.problem?.kind === problem.kind).length;
+  if (problem.kind !== 'thresholds' || count === readings.length) return problem;
+  return { ...problem, reason: `in ${count} of ${readings.length} rounds: ${problem.reason}` };
 }
 
 function mergeLoads(loads: readonly VariantLoad[]): VariantLoad {

@@ -24,6 +24,6 @@ test('a threshold that holds only without the warm-up is a warning with the othe
   const reasons = decide(scenario);
   expect(reasons).toEqual([{ kind: 'held-without-warm-up', exitCode: 0, threshold: 0 }]);
   expect(describeReason(reasons[0], scenario)).toMatch(
-    /^threshold http_req_duration p\(95\)<600 holds only without the warm-up of 2\S*s: with it, the value is 806ms; set warmup/,
+    /^threshold http_req_duration p\(95\)<600 holds only without the warm-up of 2\S*s: with it, the value is 806ms; a warm-up of 0s/,
   );
 });

@@ -82,7 +82,7 @@ export function warmUpWarning(
   { phases }: Pick<ScenarioResult, 'phases'>,
 ): string {
   const length = formatDuration(phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0);
-  return `threshold ${metric} ${threshold} holds only without the warm-up of ${length}: with it, the value is ${formatObserved(metric, threshold, withWarmUp)}; set warmup to '0s' to judge the whole run`;
+  return `threshold ${metric} ${threshold} holds only without the warm-up of ${length}: with it, the value is ${formatObserved(metric, threshold, withWarmUp)}; a warm-up of 0s (--warmup) judges the whole run`;
 }
 
 function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
