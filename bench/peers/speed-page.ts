@@ -100,7 +100,7 @@ ${markdown(besideEtcd(stores))}
 
 The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the CPU time of the nodes as well. With many clients, some wait in the busy generator, and p50 leaves out that wait.
 
-${markdown([['load', 'CPU time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
+${markdown([['load', 'CPU time of the nodes: ours / etcd', 'range of the ratio of the rates'], ...stores.flatMap(detailsOf)])}
 
 ${diskPart(stores)}### How the cost grows
 
@@ -140,8 +140,8 @@ function detailsOf(contest: Contest): string[][] {
   const [ours, theirs] = names.map((name) => contest.peers.find(({ peer }) => peer === name)?.rounds);
   if (ours === undefined || theirs === undefined) return [];
   const times = names.map((name) => `${medianIn(contest, name, (one) => one.processorUs).toFixed(0)}us`);
-  const ratios = ours.map(({ perSecond }, round) => `x${(perSecond / (theirs[round]?.perSecond ?? NaN)).toFixed(1)}`);
-  return [[titleOf(contest), times.join(' / '), ratios.join(', ')]];
+  const ratios = ours.map(({ perSecond }, round) => perSecond / (theirs[round]?.perSecond ?? NaN));
+  return [[titleOf(contest), times.join(' / '), `x${Math.min(...ratios).toFixed(1)}–${Math.max(...ratios).toFixed(1)}`]];
 }
 
 function usageOf(contest: Contest, available: number): string[] {
