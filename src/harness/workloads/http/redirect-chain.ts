@@ -47,6 +47,10 @@ export class RedirectChain {
     this.#policy = policy;
   }
 
+  get firstUrl(): URL {
+    return this.#firstUrl;
+  }
+
   /** The latest request of the chain. */
   get target(): RequestTarget {
     return this.#target;
@@ -134,14 +138,15 @@ const ADDED_FIELDS = ['waitMs', 'connectMs', 'tlsMs', 'bytesSent', 'bytesReceive
 /** Adds up two exchanges. The result has the request line of the first, and the status and response times of the last. */
 function addExchanges(before: Exchange | undefined, last: Exchange): Exchange {
   if (before === undefined) return last;
-  const totals = ADDED_FIELDS.flatMap((name) =>
-    before[name] === undefined ? [] : [[name, before[name] + (last[name] ?? 0)] as const],
-  );
-  return {
+  const total = {
     ...last,
-    ...Object.fromEntries(totals),
     connections: countConnections(before) + countConnections(last),
     tlsHandshakes: countTlsHandshakes(before) + countTlsHandshakes(last),
     line: before.line,
   };
+  for (const name of ADDED_FIELDS) {
+    const earlier = before[name];
+    if (earlier !== undefined) total[name] = earlier + (last[name] ?? 0);
+  }
+  return total;
 }

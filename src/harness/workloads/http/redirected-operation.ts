@@ -79,7 +79,7 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     if (chain === undefined || chain.count === 0) return this.#caller.answered(answer);
     const first = this.#first;
     const isLogin =
-      answer.outcome === 'ok' && isLoginRedirect(first.method, new URL(first.line.url), chain.target.url, this.#asksForPassword);
+      answer.outcome === 'ok' && isLoginRedirect(first.method, chain.firstUrl, chain.target.url, this.#asksForPassword);
     const redirected = chain.describe(first, false);
     if (!isLogin) return this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected } });
     // Unlike a flow, this workload cannot go on to log in. The failure names the page, so the statistics of redirects do not.

@@ -32,16 +32,24 @@ interface Field {
 
 /** The fields of the previous heads, by position. Where heads differ, such as by a request id, most of their lines are equal. */
 const lastFields: Field[] = [];
-let lastText = '';
-let lastHead: AnswerHead | undefined;
+
+interface CachedHead {
+  readonly text: string;
+  readonly head: AnswerHead;
+}
+
+let newerHead: CachedHead | undefined;
+let olderHead: CachedHead | undefined;
 
 /**
- * Parses a response head. The last head is cached, because under load most responses have the same head as the previous one.
+ * Parses a response head. Two heads are cached, because under load most responses repeat the previous one, or alternate as a
+ * redirect and its target do.
  * @param text without the empty line at its end
  * @throws HTTPParserError
  */
 export function answerHeadOf(text: string): AnswerHead {
-  if (lastHead !== undefined && text === lastText) return lastHead;
+  if (text === newerHead?.text) return newerHead.head;
+  if (text === olderHead?.text) return olderHead.head;
   // Checking for a fold is faster than replacing none.
   const unfolded = text.search(FOLD) < 0 ? text : text.replace(FOLD, ' ');
   let end = findLineEnd(unfolded, 0);
@@ -63,7 +71,9 @@ export function answerHeadOf(text: string): AnswerHead {
   const head = { status, headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, unfolded.startsWith('HTTP/1.1')) };
   // Do not cache a head with repeated headers. Their values are arrays, and a change to such an array would affect all responses
   // that share the head.
-  if (!hasRepeats) [lastText, lastHead] = [text, head];
+  if (hasRepeats) return head;
+  olderHead = newerHead;
+  newerHead = { text, head };
   return head;
 }
 
