@@ -210,9 +210,10 @@ class BankCheck {
     round: number,
     maxSteps: number,
   ): Promise<Impossibility | undefined> {
-    const isSuspect = ({ operation }: BalancesRead) => suspects.has(operation);
+    const suspected = reads.filter(({ operation }) => suspects.has(operation));
+    const later = reads.slice(reads.indexOf(suspected[0] as BalancesRead));
     const until = this.#effort.steps + Math.max(maxSteps, 10 * SUM_STEPS);
-    for (const read of [...reads.slice(-1), ...reads.filter(isSuspect), ...reads.slice(reads.findIndex(isSuspect))]) {
+    for (const read of reads.slice(-1).concat(suspected, later)) {
       if (this.#effort.steps > until || (await this.#deadline.hasPassed())) break;
       const proof = ledger.refute(read, SUM_STEPS * round);
       if (proof !== undefined) return proof;

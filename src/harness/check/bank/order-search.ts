@@ -52,7 +52,8 @@ export class OrderSearch {
   readonly #periods: Period[];
   /** Unanswered transfers that take no effect in the order, sorted by their calls. */
   #unused: Transfer[];
-  readonly #isCovered = new WeakMap<Period, boolean>();
+  /** Whether the period at each position is right, once that is known. Every round asks for all, but replaces only a few. */
+  readonly #isKnownRight: (boolean | undefined)[];
   /** Number of reads during a typical operation, at least 1. */
   readonly #overlap: number;
 
@@ -64,6 +65,7 @@ export class OrderSearch {
     this.#annealing = { random: new Random(1), effort, meanAmount, meanDuration };
     const positions = answered.reduce((last, { operation }) => Math.max(last, operation.returnedAt), 1);
     this.#periods = guessOrder(history, this.#annealing);
+    this.#isKnownRight = this.#periods.map((_, at) => (at === 0 ? true : undefined));
     const lags = this.#periods.map(({ read, at }) => Math.max(0, (read?.operation.calledAt ?? 0) - at));
     const lag = Math.min(medianOf(lags), MAX_LAG);
     this.#overlap = Math.max(1, ((meanDuration + lag) * reads.length) / positions);
@@ -144,7 +146,7 @@ export class OrderSearch {
     // Unanswered transfers can make wrong periods look right, and leave one error that no better state is near to.
     const mayGetWorse = round >= FIRST_MENDING_ROUND && offered.length > 0 && this.#annealing.random.chance(WORSE_SHARE);
     if (!mayGetWorse && this.#weighErrors(periods) > this.#weighErrors(old) + 1e-9) return;
-    for (const [at, period] of periods.entries()) this.#periods[first + at] = period;
+    for (const [at, period] of periods.entries()) this.#replace(first + at, period);
     if (offered.length + unused.length === 0) return;
     const wasOffered = new Set(offered);
     const others = this.#unused.filter((transfer) => !wasOffered.has(transfer));
@@ -156,8 +158,8 @@ export class OrderSearch {
     if (period.missing.every((amount) => amount === 0)) return;
     const mended = mendPeriod([this.#periodAt(at - 1), period, this.#periodAt(at + 1)], this.#unused, round, this.#annealing);
     if (mended === undefined) return;
-    this.#periods[at] = mended.period;
-    this.#periods[at + 1] = mended.next;
+    this.#replace(at, mended.period);
+    this.#replace(at + 1, mended.next);
     this.#unused = this.#unused.filter((transfer) => !mended.changed.has(transfer));
   }
 
@@ -183,16 +185,19 @@ export class OrderSearch {
     return this.#periods[at] as Period;
   }
 
+  #replace(at: number, period: Period): void {
+    this.#periods[at] = period;
+    this.#isKnownRight[at] = undefined;
+  }
+
   #isRight(at: number): boolean {
-    if (at === 0) return true;
+    return (this.#isKnownRight[at] ??= this.#examine(at));
+  }
+
+  #examine(at: number): boolean {
     const period = this.#periodAt(at);
     if (period.missing.some((amount) => amount !== 0)) return false;
-    if (!this.#isCovered.has(period)) {
-      const transfers = period.transfers.map(({ transfer }) => transfer);
-      const { balances } = this.#periodAt(at - 1);
-      const outcome = findCoveredOrder(balances, transfers, this.#annealing.effort, COVER_STEPS);
-      this.#isCovered.set(period, outcome === 'found');
-    }
-    return this.#isCovered.get(period) === true;
+    const transfers = period.transfers.map(({ transfer }) => transfer);
+    return findCoveredOrder(this.#periodAt(at - 1).balances, transfers, this.#annealing.effort, COVER_STEPS) === 'found';
   }
 }
