@@ -273,6 +273,7 @@ test.each<[model: HistoryModel, history: string, message: string]>([
   ['rw-register', '0 txn [[:r :x nil]] -> [[:w :x 1]]', 'does not match the request'],
   ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:w :x]]', 'a step of a txn must be [append, key, element]'],
   ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:frob :x 1]]', 'a step of a txn must be [append, key, element]'],
+  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:constructor :x 1]]', 'a step of a txn must be [append, key, element]'],
 ])('a malformed operation of a %s is refused: %s', async (model, history, message) => {
   await expect(check(asEdn(history), { model })).rejects.toThrow(message);
 });

@@ -8,18 +8,18 @@ import { HistoryStructureError } from '../operation.ts';
 type StepName = 'append' | 'r' | 'w';
 export type Step = readonly [f: StepName, key: unknown, value: unknown];
 
-const NAMES: Readonly<Record<string, StepName>> = {
-  append: 'append',
-  ':append': 'append',
-  r: 'r',
-  ':r': 'r',
-  read: 'r',
-  ':read': 'r',
-  w: 'w',
-  ':w': 'w',
-  write: 'w',
-  ':write': 'w',
-};
+const NAMES = new Map<unknown, StepName>([
+  ['append', 'append'],
+  [':append', 'append'],
+  ['r', 'r'],
+  [':r', 'r'],
+  ['read', 'r'],
+  [':read', 'r'],
+  ['w', 'w'],
+  [':w', 'w'],
+  ['write', 'w'],
+  [':write', 'w'],
+]);
 
 /**
  * Returns the steps in order, with results if known.
@@ -75,7 +75,7 @@ function isAnswerTo([f, key, value]: Step, [name, itsKey, itsValue]: Step): bool
 function namedSteps(value: unknown, index: number): Step[] {
   if (!Array.isArray(value)) return refuse(index, `the value of a txn must be a list of steps, not ${describeValue(value)}`);
   return value.map((step: unknown) => {
-    const name = Array.isArray(step) && (step.length === 3 || step.length === 2) ? NAMES[String(step[0])] : undefined;
+    const name = Array.isArray(step) && (step.length === 3 || step.length === 2) ? NAMES.get(step[0]) : undefined;
     if (name === undefined || (name !== 'r' && (step as unknown[]).length < 3)) {
       refuse(
         index,
