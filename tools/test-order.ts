@@ -3,7 +3,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const SLOW_FILES =
-  /\/test\/examples\/|\/(docs|installing|isolation|hunt|external|compose-file|network|seeds|simulate)\.long|\/(tracing|ps|last-batch)\.test/;
+  /\/test\/examples\/|\/(docs|installing|isolation|hunt|external|compose-file|network|seeds|simulate|at-size|interleavings|growth|gate-\w+)\.long|\/(tracing|ps|last-batch)\.test/;
 
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

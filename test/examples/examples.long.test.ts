@@ -47,6 +47,7 @@ const CASES: readonly Example[] = [
     scenario: 'fastify/lost-update',
     server: 'postgres',
     violated: 'linearizability',
+    tags: 'nightly',
   },
   {
     title: 'its corrected twin does not',

@@ -70,7 +70,7 @@ test.for(TRIED)('the simulation finds the defect $name', { timeout: 1_200_000 },
   if (failed !== recorded.failed) process.stderr.write(`To save this search, put into SEEDS: '${mutant}': ${failed?.seed}\n`);
 });
 
-test('--mutant all takes one defect after the other, until Ctrl-C', async () => {
+test('--mutant all takes one defect after the other, until Ctrl-C', { tags: 'nightly' }, async () => {
   const running = start(['simulate', '--mutant', 'all']);
   for (const { name } of MUTANTS.slice(0, 2)) await running.printed(new RegExp(`^${name} +found after \\d+ seeds`, 'm'));
   running.child.kill('SIGINT');

@@ -42,7 +42,7 @@ test(
 const partition = (duration: string) =>
   `faults: [{ kind: 'partition', shape: 'isolate-leader', clients: true, at: '1s', duration: '${duration}' }], ${ALLOW_COST_OF_FAULTS}`;
 
-test('a partition of a running cluster is carried out, proven and undone', async () => {
+test('a partition of a running cluster is carried out, proven and undone', { tags: 'nightly' }, async () => {
   const results = join(folder.path, 'results');
   // The proof needs an election during the partition, which takes long on an overloaded machine.
   const path = folder.write({ duration: '7s', timeout: LONG_TIMEOUT, more: partition('5s') });

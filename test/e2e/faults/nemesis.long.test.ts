@@ -48,6 +48,7 @@ async function run(body: string) {
 
 test(
   'what the seed plans is carried out or skipped with a reason, and nothing acknowledged is lost',
+  { tags: 'nightly', timeout: TIMEOUT_MS },
   async () => {
     const load = (workload: object) => JSON.stringify({ ...light('14s', workload), rate: 20, gracefulStop: LONG_TIMEOUT });
     // No fault deposes the leader, because its proof would need an election within a second or two.
@@ -77,7 +78,6 @@ test(
     expect(result?.faults[0], printed).toMatchObject({ kind: planned[0]?.kind, proof: { proven: true } });
     for (const { reason } of result?.skippedFaults ?? []) expect(reason).toMatch(/had not ended yet|there was no leader/);
   },
-  TIMEOUT_MS,
 );
 
 test(

@@ -77,7 +77,7 @@ function makeShopWithLogin(login: string, before = ''): Files {
   };
 }
 
-test('a login that goes from 1 call to 31 fails', { timeout: 180_000 }, async () => {
+test('a login that goes from 1 call to 31 fails', NIGHTLY, async () => {
   const { subjects } = await gateChange(makeShopWithLogin('await ask(1);'), makeShopWithLogin('await ask(31);'), 94);
   expect(subjects).toMatchObject([{ verdict: 'slower', base: 1, head: 31, counted: { route: 'login', requests: 3 } }]);
 });

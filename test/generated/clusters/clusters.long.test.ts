@@ -70,7 +70,7 @@ test('a run names what it could not see', TIMEOUT, async () => {
   ]);
 });
 
-test('the gate fails for more syncs under a checked load, whichever member leads', TIMEOUT, async () => {
+test('the gate fails for more syncs under a checked load, whichever member leads', { ...TIMEOUT, tags: 'nightly' }, async () => {
   const { code, out, worse, subjects } = await gate(USUAL, { ...USUAL, leaderSyncs: 4, leader: 1 });
   expect(code, out).toBe(94);
   expect(worse).toContain('store each write: bytes to disk');
