@@ -2,7 +2,7 @@
 
 import { SQLITE } from '../links/call-report.ts';
 import { type Effect, isExact, type LedgerEntry, type LedgerResult } from '../result/parts/ledger.ts';
-import type { ValidScenario } from './valid-scenario.ts';
+import { isChecked, type ValidScenario } from './valid-scenario.ts';
 
 type WorkScenario = Pick<ValidScenario, 'backgroundWork' | 'faults' | 'nemesis'>;
 
@@ -20,6 +20,11 @@ export function listExpectedEffects(scenario: WorkScenario, ofSurvey: LedgerResu
 export function checksWorkUnderFaults(scenario: WorkScenario, ofSurvey: LedgerResult | undefined): boolean {
   if (!plansFaults(scenario) || scenario.backgroundWork?.drainTimeout === 0) return false;
   return listExpectedEffects(scenario, ofSurvey).length > 0;
+}
+
+/** Whether lost work could show only in the count of writes. A `verify` function or a checker would see it in the data. */
+export function reliesOnCounts({ hooks, loads }: Pick<ValidScenario, 'hooks' | 'loads'>): boolean {
+  return hooks?.verify !== true && Object.values(loads).some(({ workload }) => !isChecked(workload));
 }
 
 function plansFaults({ faults, nemesis }: WorkScenario): boolean {

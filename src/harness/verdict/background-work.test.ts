@@ -48,6 +48,20 @@ test.for([
   expect(decideInWords(withWork(work, more)).map((text) => Number.parseInt(text))).toEqual(codes);
 });
 
+const lacking = { from: 'worker', name: 'POST /receipts', count: 49, isActive: false };
+
+test.for<[string, object, object[], RegExp[]]>([
+  ['every write has a whole ratio', {}, [], []],
+  ['a write has none', {}, [lacking], [/^96 the faults may have lost .* 49 times for 10 requests\. .*passes: 'both'/]],
+  ['such a write goes on', {}, [{ ...lacking, isActive: true }], [/^96 /]],
+  ['a backlog hides the ratio', { missing: 2, isActive: true, effect: { isAssumed: true } }, [], [/^96 .*still working/]],
+  ['a write of several routes falls short', { missing: 2, effect: { isShared: true } }, [], [/^96 .*seems to lack 2 writes/]],
+])('the verdict on one pass with faults, if %s', ([, counts, unsteady, sentences]) => {
+  const scenario = withWork({ ...counts, hasFault: true });
+  const ledger = { ...scenario.ledger, unsteady, onlyUnderFaults: true };
+  expect(decideInWords({ ...scenario, ledger })).toEqual(sentences.map((each) => expect.stringMatching(each)));
+});
+
 test('an error that a worker logs after the load counts too', () => {
   const scenario = withWork({ missing: 2 });
   expect(decideInWords({ ...scenario, ledger: { ...scenario.ledger, loggedErrors: ['worker'] } })).toEqual([

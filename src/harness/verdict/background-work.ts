@@ -57,7 +57,7 @@ export function judgeBackgroundWork(scenario: ScenarioResult): WorkReason[] {
 /** A fault may have lost work that the timed pass could not count, as on the switch, or that a backlog still hides. */
 function doubtUncheckedWork(ledger: LedgerResult, scenario: ScenarioResult): WorkReason[] {
   if (scenario.faults.length === 0 || isVerified(scenario)) return [];
-  const entry = ledger.pass === 'survey' ? findUncounted(ledger, scenario) : ledger.entries.findIndex(isHiddenByBacklog);
+  const entry = ledger.pass === 'survey' ? findUncounted(ledger, scenario) : findLacking(ledger);
   return entry === -1 ? [] : [{ kind: 'unchecked-work', exitCode: EXIT.invalid, entry }];
 }
 
@@ -70,15 +70,18 @@ function findUncounted(ofSurvey: LedgerResult, { configuration }: ScenarioResult
   return ofSurvey.entries.findIndex(({ effect }) => expected.some(({ id }) => id === effect.id));
 }
 
-function isHiddenByBacklog({ effect, missing, isActive }: LedgerEntry): boolean {
-  return isExact(effect) && missing > 0 && isActive;
+/** Returns the index of the first entry whose missing writes may be lost, or -1. Without a survey, any of them may be. */
+function findLacking({ entries, onlyUnderFaults }: LedgerResult): number {
+  return entries.findIndex(({ effect, missing, isActive }) => missing > 0 && (onlyUnderFaults ?? (isExact(effect) && isActive)));
 }
 
 /**
  * 42 writes for 50 requests are right if only some requests need that write. With errors, they may as well be 8 lost jobs, and only
- * `verify` can tell. Under faults, a sound worker has errors too. If the scenario lists the effects, no other ratio is learned.
+ * `verify` can tell. Faults may lose jobs without an error, so they are excused only if a survey has found no ratio either. If the
+ * scenario lists the effects, no other ratio is learned.
  */
-function doubtUnsteadyWork({ unsteady }: LedgerResult, scenario: ScenarioResult): WorkReason[] {
+function doubtUnsteadyWork({ unsteady, onlyUnderFaults }: LedgerResult, scenario: ScenarioResult): WorkReason[] {
+  if (onlyUnderFaults && unsteady.length > 0) return [{ kind: 'doubtful-work', exitCode: EXIT.invalid, write: 0 }];
   const { backgroundWork } = scenario.configuration as Partial<ValidScenario>;
   if (scenario.faults.length > 0 || backgroundWork?.effects !== undefined || isVerified(scenario)) return [];
   const write = unsteady.findIndex((each) => mayBeLost(each, scenario));

@@ -6,6 +6,7 @@ import { isActive, MIN_CALLS } from './activity.ts';
 import type { Balance } from './balance.ts';
 import type { CallAccount } from './call-account.ts';
 import { findGrowingBacklog, findTimeOf, traceExpected } from './job-waits.ts';
+import { listPossibleCauses } from './learn-effects.ts';
 import type { Ledger } from './ledger.ts';
 
 /** All times are wall times. */
@@ -15,6 +16,8 @@ export interface DrainedLoad {
   /** When the wait after the load ended. */
   readonly closedMs: number;
   readonly hasFaults: boolean;
+  /** See the field of `LedgerResult`. Default false. */
+  readonly onlyUnderFaults?: boolean;
   /** The workers that may lack writes, and have logged an error. */
   readonly loggedErrors?: readonly string[];
 }
@@ -24,10 +27,11 @@ const MAX_UNSTEADY = 20;
 
 /** Returns undefined for a system without background work. */
 export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: DrainedLoad): LedgerResult | undefined {
-  const { startMs, endMs, closedMs, loggedErrors = [] } = load;
+  const { startMs, endMs, closedMs, loggedErrors = [], onlyUnderFaults = false } = load;
   const balances = all.filter(({ expected }) => expected > 0);
   const effects = all.map(({ effect }) => effect);
-  const unsteady = listUnsteadyWrites(ledger, effects)
+  const withoutRatio = onlyUnderFaults ? listUnprovenWrites(ledger, effects, closedMs) : listUnsteadyWrites(ledger, effects);
+  const unsteady = withoutRatio
     .toSorted((a, b) => b.calls.total - a.calls.total)
     .slice(0, MAX_UNSTEADY)
     .map(({ call: { from, to }, shownName, calls, attempts, failed }) => ({
@@ -51,6 +55,7 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
     at,
     waitedMs: Math.max(0, closedMs - endMs),
     ...(isDrained && { drainMs: lastMs - endMs }),
+    ...(onlyUnderFaults && { onlyUnderFaults }),
   };
 }
 
@@ -61,6 +66,15 @@ export function listUnsteadyWrites(ledger: Ledger, effects: readonly Effect[]): 
   return [...ledger.listBackgroundWrites(), ...refused]
     .filter(({ calls, rows, failed }) => Math.max(rows.total, calls.total + failed) >= MIN_CALLS)
     .filter(({ id, call }) => roles.isWorker(call.from) && !effects.some((effect) => effect.id === id));
+}
+
+/** Adds the jobs of services that also get requests. A write of theirs that does not stop is taken for a timer's. */
+export function listUnprovenWrites(ledger: Ledger, effects: readonly Effect[], nowMs: number): CallAccount[] {
+  const ofServing = ledger
+    .listBackgroundWrites()
+    .filter(({ id, call }) => !ledger.roles.isWorker(call.from) && !effects.some((effect) => effect.id === id))
+    .filter((each) => each.rows.total >= MIN_CALLS && !isActive(each.calls, nowMs) && listPossibleCauses(each, ledger).length > 0);
+  return [...listUnsteadyWrites(ledger, effects), ...ofServing];
 }
 
 function createEntry(

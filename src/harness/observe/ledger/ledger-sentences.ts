@@ -32,9 +32,13 @@ export function describeUnfinished({ effect, missing, expected }: LedgerEntry, {
   return `\`${effect.from}\` has not done ${formatCount(missing)} of ${plural(expected, 'write')} for ${nameCauses(effect)}, ${formatDuration(waitedMs)} after the load`;
 }
 
-export function describeDoubtful(write: UnsteadyWrite, { accepted }: LedgerResult): string {
+export function describeTotals(write: UnsteadyWrite, { accepted }: LedgerResult): string {
+  return `${quoteCall(write)} succeeded ${plural(write.count, 'time')} for ${plural(accepted, 'request')}`;
+}
+
+export function describeDoubtful(write: UnsteadyWrite, ledger: LedgerResult): string {
   const errors = write.failed === undefined ? 'the worker logged an error' : `it failed ${plural(write.failed, 'time')}`;
-  return `\`${write.from}\` may have lost work: ${quoteCall(write)} succeeded ${plural(write.count, 'time')} for ${plural(accepted, 'request')}, and ${errors}`;
+  return `\`${write.from}\` may have lost work: ${describeTotals(write, ledger)}, and ${errors}`;
 }
 
 export function describeRepeated({ effect, twice, expected }: LedgerEntry): string {

@@ -74,6 +74,10 @@ export const ledgerResult = z.strictObject({
   at: z.array(ms).describe('Times since the start of the load'),
   waitedMs: ms.describe('Time for which the links were read after the load'),
   drainMs: ms.optional().describe('Time from the end of the load to the last expected write. Absent if some were not seen'),
+  onlyUnderFaults: z
+    .literal(true)
+    .optional()
+    .describe('Present if no load without faults has shown which writes to expect, and nothing else checks the work'),
   pass: z.literal('survey').optional().describe("Present if the figures are from the survey's short load"),
 });
 export type LedgerResult = z.infer<typeof ledgerResult>;

@@ -94,7 +94,7 @@ export const reason = z.discriminatedUnion('kind', [
     .describe('Faults may have lost background work, but its writes were not counted, or the worker had not finished'),
   z
     .strictObject({ kind: z.literal('doubtful-work'), exitCode, write: indexInto('ledger.unsteady') })
-    .describe('A worker has had errors, and its writes have no ratio that could show whether it lost work'),
+    .describe('A service has had errors or faults, and its writes have no ratio that could show whether it lost work'),
   z
     .strictObject({ kind: z.literal('still-slow'), exitCode, load: z.string(), operation: z.string(), beforeMs: ms, afterMs: ms })
     .describe(

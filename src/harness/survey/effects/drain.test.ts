@@ -5,7 +5,7 @@ import { learnFromTotals } from '../../observe/ledger/learn-effects.ts';
 import { INSERT, type Job, playJobs } from '../../observe/ledger/testing/jobs.ts';
 import { makeLedger, writesAt } from '../../observe/ledger/testing/timed-ledger.ts';
 import { callKey } from '../../result/parts/calls.ts';
-import { describeOpenEffects, describeOpenWrites, type DrainPlan } from './drain.ts';
+import { describeOpenEffects, describeOpenWrites, describeUnprovenWrites, type DrainPlan } from './drain.ts';
 
 const after = (waitedMs: number) => ({ nowMs: 4_000 + waitedMs, waitedMs, limitMs: 90_000 });
 
@@ -36,6 +36,22 @@ test.for<[string, string, number, Partial<DrainPlan>, boolean]>([
   const plan: DrainPlan = { effects, hasFaults: true, stopped: new Set(), isGone: () => false, minWaitMs: 0, ...changes };
   const ledger = playJobs((number) => (number < done ? [{ name }] : []));
   expect(describeOpenEffects(ledger, plan, after(20_000)) !== undefined).toBe(waits);
+});
+
+const losesOne = (call = {}): Job => (number) => (number === 5 ? [] : [call]);
+
+test.for<[string, Job, Partial<DrainPlan>, boolean]>([
+  ['each request has its write', () => [{}], {}, false],
+  ['a job of a worker is missing', losesOne(), {}, true],
+  ['a job of the API is missing', losesOne({ from: 'api' }), {}, true],
+  ['a job was done twice', (number) => (number === 5 ? [{}, {}] : [{}]), {}, true],
+  ['a slow worker goes on', (number) => (number < 23 ? [{ endMs: 1_000 * (number + 1) }] : []), {}, true],
+  ['the API has a timer', (number) => (number < 23 ? [{ from: 'api', endMs: 1_000 * number + 1_050 }] : []), {}, false],
+  ['a stopped worker may repeat a job', () => [{}], { stopped }, true],
+  ['the worker has died', losesOne(), { isGone: () => true }, false],
+])('the wait 20 s after one pass with faults if %s', ([, job, changes, waits]) => {
+  const plan: DrainPlan = { effects: [], hasFaults: true, stopped: new Set(), isGone: () => false, minWaitMs: 0, ...changes };
+  expect(describeUnprovenWrites(playJobs(job), plan, after(20_000)) !== undefined).toBe(waits);
 });
 
 test('a worker that finishes its first job at the end of the load is awaited, but not for long', () => {

@@ -11,7 +11,8 @@ import {
 } from '../../observe/ledger/activity.ts';
 import { type Balance, balanceEffects } from '../../observe/ledger/balance.ts';
 import type { CallAccount } from '../../observe/ledger/call-account.ts';
-import { listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
+import { learnFromTotals, listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
+import { listUnprovenWrites } from '../../observe/ledger/ledger-result.ts';
 import type { Ledger } from '../../observe/ledger/ledger.ts';
 import type { FindRecorded } from '../../observe/ledger/recorded-writes.ts';
 import type { Effect } from '../../result/parts/ledger.ts';
@@ -66,7 +67,21 @@ export function describeOpenWrites(
     .filter((each) => !known.some(({ id }) => id === each.id) && listPossibleCauses(each, ledger).length > 0)
     .find((each) => mayStillBalance(each, ledger, state) || mayBeBehind(each) || isAskedFor(each));
   if (open === undefined) return known.length === 0 ? describeColdWorker(ledger, state) : undefined;
-  return `${open.call.from} has made ${plural(open.calls.total, 'write')} for ${plural(ledger.accepted, 'request')}`;
+  return describeTotals(open, ledger);
+}
+
+/**
+ * Does the same for a load with faults whose effects are not known. Only a whole ratio shows that no job is lost, and an interrupted
+ * job may complete that ratio, or spoil it, when its lease ends.
+ */
+export function describeUnprovenWrites(ledger: Ledger, plan: DrainPlan, state: WaitState): string | undefined {
+  const effects = learnFromTotals(ledger, state.nowMs).filter(({ isAssumed }) => isAssumed !== true);
+  const open = listUnprovenWrites(ledger, effects, state.nowMs).find(({ call }) => !plan.isGone(call.from));
+  return open === undefined ? describeOpenEffects(ledger, { ...plan, effects }, state) : describeTotals(open, ledger);
+}
+
+function describeTotals({ call, calls }: CallAccount, { accepted }: Ledger): string {
+  return `${call.from} has made ${plural(calls.total, 'write')} for ${plural(accepted, 'request')}`;
 }
 
 /** Names a worker that has only just begun to write, so that it has shown no rate yet. */

@@ -2,7 +2,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { describeDoubtful, describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
+import { describeDoubtful, describeTotals, describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
 import { isAboutFailures, nameOfCheck } from '../../../result/evidence.ts';
 import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -92,11 +92,8 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
       return describeWork(reason, scenario);
     case 'unchecked-work':
       return describeUncheckedWork(reason, scenario);
-    case 'doubtful-work': {
-      const ledger = known(scenario.ledger, 'the ledger of a reason');
-      const write = known(ledger.unsteady[reason.write], 'the write of a reason');
-      return `${describeDoubtful(write, ledger)}. Remove the cause of the errors, or check the jobs' results in a scenario's verify`;
-    }
+    case 'doubtful-work':
+      return describeDoubtfulWork(reason, scenario);
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
@@ -168,11 +165,22 @@ function describeBreakdown({ statusReason = 'no reason given', invalid }: Scenar
   return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
 }
 
+const LEARN_FIRST = "Give the scenario passes: 'both', so that a load without faults first shows which writes to expect";
+
+function describeDoubtfulWork(reason: ReasonOf<'doubtful-work'>, scenario: ScenarioResult): string {
+  const ledger = known(scenario.ledger, 'the ledger of a reason');
+  const write = known(ledger.unsteady[reason.write], 'the write of a reason');
+  if (ledger.onlyUnderFaults)
+    return `the faults may have lost or repeated work of \`${write.from}\`: ${describeTotals(write, ledger)}. ${LEARN_FIRST}`;
+  return `${describeDoubtful(write, ledger)}. Remove the cause of the errors, or check the jobs' results in a scenario's verify`;
+}
+
 function describeUncheckedWork({ entry }: ReasonOf<'unchecked-work'>, { ledger }: ScenarioResult): string {
-  const { effect, missing } = known(ledger?.entries[entry], 'the entry of a reason');
+  const { effect, missing, isActive } = known(ledger?.entries[entry], 'the entry of a reason');
   const doubt = `the faults may have lost work of \`${effect.from}\``;
   if (ledger?.pass === 'survey')
     return `${doubt}, whose calls could not be read under them. Give containers network: 'links', or check the jobs' results in a scenario's verify`;
+  if (!isActive) return `${doubt}, which seems to lack ${plural(missing, 'write')}. ${LEARN_FIRST}`;
   return `${doubt}, which lacked ${plural(missing, 'write')} and was still working when the wait ended. Raise the scenario's backgroundWork.drainTimeout, or lower the rate`;
 }
 

@@ -14,8 +14,8 @@ import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/
 import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
 import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
-import { checksWorkUnderFaults, listExpectedEffects } from '../../../scenario/expected-effects.ts';
-import { describeOpenEffects, describeOpenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
+import { checksWorkUnderFaults, listExpectedEffects, reliesOnCounts } from '../../../scenario/expected-effects.ts';
+import { describeOpenEffects, describeOpenWrites, describeUnprovenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
 import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
 import { WorkWatch } from '../../../survey/effects/work-watch.ts';
 import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
@@ -85,6 +85,7 @@ export class RunLedger implements Observer {
     const { ledger } = watch;
     const hasFaults = measured.faults.length > 0;
     const learns = scenario.backgroundWork?.effects === undefined;
+    const onlyUnderFaults = hasFaults && learns && options.surveyed === undefined && reliesOnCounts(scenario);
     const limitsMs = scenario.thresholds
       .filter(({ selector }) => selector.name === 'drain_time')
       .map(({ expression }) => expression.limit);
@@ -98,11 +99,13 @@ export class RunLedger implements Observer {
       minWaitMs: largestOf(limitsMs),
       findRecorded: this.#effects.length > 0 ? await readRecorded(run, ledger) : undefined,
     };
-    const wasStopped = this.#effects.some(({ from }) => plan.stopped.has(from));
-    const usualMs = DRAIN_TIMEOUT_MS[wasStopped ? 'afterStop' : hasFaults && this.#effects.length > 0 ? 'afterFault' : 'healthy'];
+    const workers = onlyUnderFaults ? ledger.listBackgroundWrites().map(({ call }) => call) : this.#effects;
+    const wasStopped = workers.some(({ from }) => plan.stopped.has(from));
+    const usualMs = DRAIN_TIMEOUT_MS[wasStopped ? 'afterStop' : hasFaults && workers.length > 0 ? 'afterFault' : 'healthy'];
     // A threshold on the time to drain also waits for the writes that only this load has shown to be missing.
     const describeLearned = (state: WaitState): string | undefined =>
       describeOpenWrites(ledger, plan, state) ??
+      (onlyUnderFaults ? describeUnprovenWrites(ledger, plan, state) : undefined) ??
       (state.waitedMs < plan.minWaitMs
         ? describeOpenEffects(ledger, { ...plan, effects: learnFromTotals(ledger, state.nowMs) }, state)
         : undefined);
@@ -135,13 +138,15 @@ export class RunLedger implements Observer {
       this.#notes.push(...describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name)));
     const closedMs = options.clock.wallTime();
     watch.restart();
-    if (watch.isSpoiled || this.#effects.length + doubtful.length + ledger.listBackgroundWrites().length === 0) return;
+    const writes = [...listUnsteadyWrites(ledger, []), ...ledger.listBackgroundWrites()];
+    if (watch.isSpoiled || this.#effects.length + writes.length === 0) return;
     const findRecorded = await readRecorded(run, ledger);
     const load = {
       startMs: measured.startedWallMs,
       endMs: measured.startedWallMs + measured.durationMs,
       closedMs,
       hasFaults,
+      onlyUnderFaults,
       loggedErrors,
     };
     this.#closed = { ledger, load, findRecorded };
