@@ -96,6 +96,23 @@ test.for([
   expect(withOverrides(scenarioOf({ users }), overrides).passes).toBe(passes);
 });
 
+const image = { image: 'shop', port: 80 };
+const shop = { kind: 'containers', services: { api: image, queue: image, worker: image } };
+const partition = { kind: 'partition', between: ['api', 'queue'], at: '30s', duration: '1s' };
+const toApi = { users: { ...users, workload: { ...workload, service: 'api' } } };
+
+test.for([
+  ['three containers', 'both', {}],
+  ['two containers', undefined, { system: { ...shop, services: { api: image, queue: image } } }],
+  ['links', undefined, { system: { ...shop, network: 'links' } }],
+  ['a crash instead', undefined, crashes],
+  ['a verify function', undefined, { verify() {} }],
+  ['calls turned off', undefined, { readCalls: false }],
+  ['its own choice', 'combined', { passes: 'combined' }],
+] as const)('a scenario with a partition and %s gets the passes %s', ([, passes, more]) => {
+  expect(scenarioOf(toApi, { system: shop, passes: undefined, faults: [partition], ...more }).passes).toBe(passes);
+});
+
 test('a wrong name, and a survey of nothing but checked loads, are refused', () => {
   expect(() => scenarioOf({ users }, { passes: 'timd' })).toThrow(/passes.*'timed'/);
   const checked = { loads: { keys: { ...users, workload: { kind: 'registers' } } }, system: { kind: 'reference' } };

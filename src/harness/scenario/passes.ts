@@ -2,7 +2,9 @@
 
 import { SCRIPT_FLAGS, scriptFlagsOf } from '../k6/given-variables.ts';
 import type { LedgerResult } from '../result/parts/ledger.ts';
-import { checksWorkUnderFaults } from './expected-effects.ts';
+import { factsOf } from '../systems/registry.ts';
+import { checksWorkUnderFaults, reliesOnCounts } from './expected-effects.ts';
+import { needsLinks } from './fault-needs.ts';
 import { resizeLoad } from './load-overrides.ts';
 import { isChecked, type ScenarioData, type ValidLoad, type ValidScenario } from './valid-scenario.ts';
 
@@ -11,6 +13,21 @@ const SURVEY_LOAD_MS = 4_000;
 
 /** Turns off the outputs and the console of a k6 script, which belong to the timed pass. */
 const NO_SCRIPT_OUTPUT = { K6_OUT: '', K6_CONSOLE_OUTPUT: '', K6_LOG_OUTPUT: 'none' };
+
+/** A worker needs a service that gets the requests, and a queue. */
+const MIN_SERVICES_WITH_WORKER = 3;
+
+/** Adds a survey if faults act on the switch. That shows no calls, so one pass would not even notice a worker whose jobs it loses. */
+export function withDefaultPasses(scenario: ScenarioData): ScenarioData {
+  const { passes, readCalls, system } = scenario;
+  if (passes !== undefined || readCalls === false || !usesSwitchByDefault(scenario) || !reliesOnCounts(scenario)) return scenario;
+  return factsOf(system).services.length < MIN_SERVICES_WITH_WORKER ? scenario : { ...scenario, passes: 'both' };
+}
+
+function usesSwitchByDefault({ system, preferLinks, faults, nemesis }: ScenarioData): boolean {
+  if (system.kind !== 'containers' && system.kind !== 'compose-file') return false;
+  return system.network === undefined && preferLinks !== true && [...faults, ...(nemesis?.mix ?? [])].some(needsLinks);
+}
 
 /** Whether the scenario starts a system for the survey alone. */
 export function hasSurveyPass({ passes }: Pick<ScenarioData, 'passes'>): boolean {

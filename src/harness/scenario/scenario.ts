@@ -180,7 +180,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * The passes of `windtunnel run`. They mean the same as with --passes. Default 'combined'.
    * @remarks 'both' surveys each route on one fresh system, and times the load on another. Its connections are direct, unless
    * faults or background work need links. 'survey' and
-   * 'timed' make only that pass. 'combined' starts one system, whose links read calls while it is timed.
+   * 'timed' make only that pass. 'combined' starts one system, whose links read calls while it is timed. The default is
+   * 'both' if network faults between containers could hide a worker.
    */
   readonly passes?: 'both' | 'survey' | 'timed' | 'combined';
   /**

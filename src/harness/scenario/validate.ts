@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { z } from 'zod';
-import { passProblems } from './passes.ts';
+import { passProblems, withDefaultPasses } from './passes.ts';
 import { checks } from './check-options.ts';
 import { consistencyProblems } from './consistency.ts';
 import {
@@ -168,7 +168,7 @@ export function validateScenario(value: unknown, origin: string, module?: string
   const validLoads = Object.fromEntries(Object.entries(loads).map(([name, input]) => [name, validLoad(input)]));
   const warmupMs = warmup ?? Math.min(DEFAULT_WARMUP_MS, latestWarmupEndMs(Object.values(validLoads)));
   return checked(
-    {
+    withDefaultPasses({
       ...same,
       system: resolved(system, origin, { folder: folderOf(basedOn ?? module) }),
       module,
@@ -192,7 +192,7 @@ export function validateScenario(value: unknown, origin: string, module?: string
       ...(drawn && { nemesis: validNemesis(drawn) }),
       ...(saturation && { saturation: validSaturation(saturation, validLoads) }),
       totalDurationMs: totalDurationMs(validLoads),
-    },
+    }),
     origin,
   );
 }

@@ -100,7 +100,7 @@ export function variantOf(target: HuntTarget, plan: Plan): Omit<Variant<string>,
   return {
     warmup: durationText(warmupOf(target)),
     warmupLimit: '0s',
-    ...(target.valid.passes !== undefined && { passes: 'combined' }),
+    passes: 'combined',
     loads: loadChanges(target, plan),
     faults: faults as unknown as NonNullable<Variant<string>['faults']>,
     // Operations may fail or be slow. Only wrong results, crashed members and persistent failures count as findings.
