@@ -76,7 +76,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     'read-calls': {
       placeholder: 'on|off',
       description:
-        'whether proxies record the queries and requests between services; off also removes the proxies that no fault needs',
+        'whether proxies record the queries and requests between services; off checks no background work, and removes the proxies that no fault needs',
       defaultText: "the scenario's, or on",
     },
   }),

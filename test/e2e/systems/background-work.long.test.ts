@@ -102,9 +102,9 @@ for (;;)
   expect((await running.ended).code, running.err() + running.out()).toBe(99);
   expect(running.out()).toContain('Unfinished work in worker: 1 of');
   const [file = ''] = globSync(join(project.folder, 'results/*/run.json'));
-  const { linkUse, notes } = JSON.parse(readFileSync(file, 'utf8')).scenarios[0];
+  const { linkUse } = JSON.parse(readFileSync(file, 'utf8')).scenarios[0];
   expect(linkUse.used).toBe(true);
-  expect(notes).toContainEqual(expect.stringContaining('to check whether the faults lose or repeat background work'));
+  expect(project.read(file.slice(project.folder.length).replace('run.json', 'report.html'))).toContain('to check whether the faults lose or repeat background work');
 });
 
 test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {

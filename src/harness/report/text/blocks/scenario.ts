@@ -18,7 +18,7 @@ import { ownFigureList } from '../figures/own-metric-lines.ts';
 import { describeFailureCauses, describeWarnings } from '../verdict/reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
 import { redirectedLoads } from '../figures/redirects.ts';
-import { describeLinkCost } from '../figures/link-cost.ts';
+import { describeLinkCost, explainLinks } from '../figures/link-cost.ts';
 import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold } from '../layout/text.ts';
@@ -101,6 +101,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', callSentences(scenario, scenario.survey !== undefined), {
       rank: scenario.survey !== undefined ? RANK.figure : RANK.aside,
     }),
+    sentences('·', explainLinks(scenario), { rank: RANK.detail }),
     ...memberLists(scenario, folder),
     sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),

@@ -1,4 +1,4 @@
-// Says how much of the measured times is due to links, and how to measure without them.
+// Says why the measured times include links, how much those add, and how to measure without them.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent } from '../../../../runtime/numbers.ts';
@@ -16,15 +16,28 @@ const FIRST_STEPS: Readonly<Record<NonNullable<LinkUse['keptFor']>, string>> = {
   network: "leave out network: 'links' and ",
 };
 
+type LinkedRun = Partial<Pick<ScenarioResult, 'linkUse' | 'configuration' | 'ledger' | 'faults'>>;
+
+/** Returns one remark if a timed pass, whose connections are usually direct, has counted background work under faults. */
+export function explainLinks(run: LinkedRun): string[] {
+  const { configuration, faults = [] } = run;
+  const isTimedPass = configuration?.['passes'] === 'both' || configuration?.['passes'] === 'timed';
+  if (!isTimedPass || faults.length === 0 || !countsWork(run)) return [];
+  return ['the timed pass ran with proxies between the services, to check whether the faults lose or repeat background work'];
+}
+
+function countsWork({ ledger }: LinkedRun): boolean {
+  return ledger !== undefined && ledger.pass !== 'survey';
+}
+
 /** Returns one remark, or none if links added little. */
-export function describeLinkCost({
-  linkUse,
-  configuration,
-}: Pick<ScenarioResult, 'linkUse'> & Partial<Pick<ScenarioResult, 'configuration'>>): string[] {
+export function describeLinkCost(run: LinkedRun): string[] {
+  const { linkUse, configuration } = run;
   const { cost, keptFor } = linkUse ?? {};
   if (cost === undefined || !isNoticeable(cost)) return [];
   const firstStep = keptFor === undefined ? '' : FIRST_STEPS[keptFor];
-  const flag = configuration?.['passes'] === 'survey' ? '--passes both' : '--read-calls off';
+  const loss = countsWork(run) ? ', which also turns off the check of background work' : '';
+  const flag = configuration?.['passes'] === 'survey' ? '--passes both' : `--read-calls off${loss}`;
   return [
     `Windtunnel's proxies between the services ${describeAddedTime(cost)}. To measure without them, ${firstStep}use ${flag}`,
   ];

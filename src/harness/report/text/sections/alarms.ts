@@ -6,7 +6,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { warnOfEmptyLists } from '../causes/data-growth.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
 import { mostFrequentFailure } from '../figures/failures.ts';
-import { describeLinkCost } from '../figures/link-cost.ts';
+import { describeLinkCost, explainLinks } from '../figures/link-cost.ts';
 import { noSuccessWords } from '../figures/loads-table.ts';
 import { redirectedLoads } from '../figures/redirects.ts';
 import { describeConditions } from '../figures/run-conditions.ts';
@@ -48,7 +48,7 @@ export function scenarioAlarms(scenario: ScenarioResult): Alarm[] {
     ),
     ...listUnder('MISSING', 'the telemetry of services is incomplete:', scenario.telemetryGaps ?? []),
     ...listUnder('OVERHEAD', '', describeLinkCost(scenario)),
-    ...listUnder('NOTES', '', notes),
+    ...listUnder('NOTES', '', [...notes, ...explainLinks(scenario)]),
   ];
 }
 

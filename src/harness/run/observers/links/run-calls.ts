@@ -273,7 +273,7 @@ export class RunCalls implements Listener, SurveyLinks {
       ...(this.#busyReports < MIN_BUSY_REPORTS
         ? []
         : [
-            `Windtunnel's proxies between the services limited the throughput: they used over ${formatPercent(MAX_BUSY_SHARE)} of a core for ${this.#busyReports} s; --read-calls off measures without them`,
+            `Windtunnel's proxies between the services limited the throughput: they used over ${formatPercent(MAX_BUSY_SHARE)} of a core for ${this.#busyReports} s; --read-calls off measures without them, but checks no background work`,
           ]),
       ...(this.#problem === undefined ? [] : [`the counts of calls are incomplete: ${this.#problem}`]),
       ...this.#sums.notes(),

@@ -14,7 +14,7 @@ import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/
 import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
 import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
-import { checksWorkUnderFaults, listExpectedEffects, reliesOnCounts } from '../../../scenario/expected-effects.ts';
+import { listExpectedEffects, reliesOnCounts } from '../../../scenario/expected-effects.ts';
 import { describeOpenEffects, describeOpenWrites, describeUnprovenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
 import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
 import { WorkWatch } from '../../../survey/effects/work-watch.ts';
@@ -26,9 +26,6 @@ import type { RunLinks } from './run-links.ts';
 
 /** The jobs of `setup` have ended after this much silence. */
 const SETUP_SILENCE_MS = 1_000;
-
-const WHY_LINKS =
-  'the timed pass ran with proxies between the services, to check whether the faults lose or repeat background work';
 
 interface ClosedLedger {
   readonly ledger: Ledger;
@@ -55,8 +52,6 @@ export class RunLedger implements Observer {
     const links = this.#links.calls;
     if (links === undefined || backgroundWork?.drainTimeout === 0 || backgroundWork?.effects?.length === 0) return;
     this.#effects = listExpectedEffects(scenario, surveyed?.result.ledger);
-    const isTimedPass = scenario.passes === 'both' || scenario.passes === 'timed';
-    if (isTimedPass && links.hasLinks && checksWorkUnderFaults(scenario, surveyed?.result.ledger)) this.#notes.push(WHY_LINKS);
     const watch = new WorkWatch({ links, clock, signal, onProgress: (text) => onStep(text, this.#stage) });
     this.#watch = links.listener = watch;
     await watch.begin(startedSystem === undefined);
