@@ -42,7 +42,7 @@ function listAdvice(gate: Gate): EntryAdvice[] {
   return [
     {
       label: 'if intended',
-      advice: `list each regression in results/accepted.json, and commit that with your change${rest}:`,
+      advice: `commit these entries in results/accepted.json. Each ratio leaves room for noise${rest}:`,
       entries: regressions.slice(0, MAX_ENTRIES),
     },
     { label: 'to accept what is undecided', advice: 'list it in results/accepted.json, as in', entries: suggestForGap(gate) },

@@ -320,17 +320,22 @@ export function injectionText({ injected }: Gate): string | undefined {
 }
 
 /**
- * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result covers
- * the interval, the rerun, and the change that the row shows.
+ * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result leaves
+ * room for the interval and the rerun. The interval of four rounds ends at the worst of them: one disturbed round would turn x12
+ * into x39, and the entry would then accept a further regression. So that room is limited.
  */
 export function suggestRatio(row: MeasuredRow): number | undefined {
   const judged = findRatioToAccept(row);
   if (judged === undefined) return undefined;
   if (row.type === 'cost') return roundRatio(judged * findSpread(row.cost.samples), 'up');
-  const ratios = [judged, shownValues(row).ratio || judged];
-  if (row.type === 'timed') ratios.push(...(row.first.interval ?? []), row.rerun?.ratio ?? judged);
-  return row.better === 'lower' ? roundRatio(Math.max(...ratios), 'up') : roundRatio(Math.min(...ratios), 'down');
+  const measured = [judged, shownValues(row).ratio || judged];
+  const possible = row.type === 'timed' ? [...measured, ...(row.first.interval ?? []), row.rerun?.ratio ?? judged] : measured;
+  if (row.better === 'lower') return roundRatio(Math.min(Math.max(...possible), Math.max(...measured) * MAX_ROOM), 'up');
+  return roundRatio(Math.max(Math.min(...possible), Math.min(...measured) / MAX_ROOM), 'down');
 }
+
+/** A chosen factor: an undecided row may pass with the same 20 %. With too little room, the next gate fails and suggests more. */
+const MAX_ROOM = 1.2;
 
 /** Returns the factor by which the ratio of the next gate may exceed this one, from how far the samples lie from their medians. */
 function findSpread({ base, head }: ClusterCostRow['cost']['samples']): number {

@@ -177,6 +177,17 @@ test.for([
 });
 
 test.for([
+  ['a narrow interval', 'lower', 12.27, [12, 13], 12.5, 13],
+  ['one disturbed round', 'lower', 12.27, [11, 39.1], 12.5, 14.8],
+  ['a disturbed rerun', 'lower', 12.27, [12, 13], 30, 14.8],
+  ['one disturbed round of a throughput', 'higher', 0.5, [0.1, 0.52], 0.5, 0.416],
+] as const)('with %s, the suggested entry leaves at most 20 percent for noise', ([, better, ratio, interval, again, listed]) => {
+  const first: GateRatios = { ...SLOWER_TIME.first, ratio, interval: [...interval] };
+  const subjects = [{ ...SLOWER_TIME, better, base: 100, head: 100 * ratio, first, rerun: { ...first, ratio: again } }];
+  expect(serviceScreen({ subjects })).toContain(`"ratio": ${listed},`);
+});
+
+test.for([
   [0.5, 0.6, 'not slower, but too few rounds to call it faster'],
   [0.9, 1.1, 'probably not slower by more than 20%'],
 ] as const)('an undecided time between x%d and x%d is explained, and gets a budget', ([low, high, words]) => {
