@@ -11,30 +11,21 @@ import type { SweepVariant } from '../../harness/sweep/variants.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { ExpectedError, UsageError } from '../../runtime/exit-code.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { findUses, flag, optionNames } from '../command.ts';
+import { findUses, optionNames } from '../command.ts';
 import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { MAX_RATE_OPTIONS } from '../options/max-rate-options.ts';
 import type { SweepInvocation } from './sweep-flags.ts';
 
 export type SweptLoads = Pick<SweepOptions, 'scenarios' | 'loadedScenarios' | 'loadFiles' | 'readers'>;
 
-/** Time of a run besides its load: start, warm-up, stop and report. Containers need longer than programs. */
-const AROUND_LOAD_MS = { programs: 5_000, containers: 20_000 } as const;
-
-/** A usual search for the highest rate takes this long. */
-const SEARCH_MS = 75_000;
-
 const RUN_FLAGS = optionNames({ ...INPUT_OPTIONS, ...SIZE_OPTIONS, ...MAX_RATE_OPTIONS });
 
 /** @param first the variant whose settings a scenario's file gets here @throws UsageError */
 export async function readSweptLoads(invocation: SweepInvocation, inputs: Inputs, first: SweepVariant): Promise<SweptLoads> {
   const flags = forwardFlags(invocation, inputs);
-  const loadMs = (own: number = USUAL_DURATION_MS): number =>
-    flag(invocation, 'find-max-rate') ? SEARCH_MS : (inputs.size.durationMs ?? own);
+  const findLoadMs = (own: number = USUAL_DURATION_MS): number => inputs.size.durationMs ?? own;
   if (inputs.kind === 'described') {
-    const hasContainers = invocation.positionals.some((path) => isFolder(path) || /\.ya?ml$/.test(path));
-    const runMs = loadMs() + AROUND_LOAD_MS[hasContainers ? 'containers' : 'programs'];
-    const scenario = { name: nameLoad(inputs), args: [...flags, ...invocation.positionals], runMs };
+    const scenario = { name: nameLoad(inputs), args: [...flags, ...invocation.positionals], loadMs: findLoadMs() };
     const loadFiles = listLoadFiles(inputs);
     const loadedScenarios = first.commit === undefined ? [] : await tryLoading(inputs, first);
     const readers = listReaders(inputs);
@@ -43,8 +34,7 @@ export async function readSweptLoads(invocation: SweepInvocation, inputs: Inputs
   const loadedScenarios = await tryLoading(inputs, first);
   const scenarios = inputs.names.map((name, at) => {
     const loaded = loadedScenarios[at];
-    const runMs = loadMs(loaded?.totalDurationMs) + AROUND_LOAD_MS.programs;
-    return { name: loaded?.name ?? basename(name), args: [...flags, name], runMs };
+    return { name: loaded?.name ?? basename(name), args: [...flags, name], loadMs: findLoadMs(loaded?.totalDurationMs) };
   });
   return { scenarios, loadedScenarios, loadFiles: inputs.names.filter((name) => existsSync(name)), readers: undefined };
 }

@@ -5,7 +5,7 @@ import { sweepBlocks } from '../report/text/blocks/sweep.ts';
 import { renderForTerminal } from '../report/text/layout/terminal-renderer.ts';
 import { askAboutSweep, judgeSweep } from '../verdict/sweep-questions.ts';
 import { renderSweepMarkdown } from './sweep-files.ts';
-import { playStory } from './testing/played-sweep.ts';
+import { playStory, type SweepStory } from './testing/played-sweep.ts';
 import { combineSettings, parseSettings } from './variants.ts';
 
 const vary = (...texts) => parseSettings(texts);
@@ -100,7 +100,18 @@ describe('the rounds', () => {
     expect(table.rounds).toBe(5);
     expect(table.rows.map(({ factor }) => factor)).toEqual([1, expect.closeTo(4), expect.closeTo(16)]);
     expect(turns.slice(3, 6)).toEqual(turns.slice(0, 3).toReversed());
-    expect(notes[0]).toMatch(/^Measuring 3 variants takes about 3m.*up to 10m/);
+    expect(notes[0]).toMatch(/^Measuring 3 variants takes 5 rounds, and up to 20 /);
+  });
+
+  test.for<[string, Partial<SweepStory>, number, string]>([
+    ['is not guessed in the first round', {}, 1, 'round 1'],
+    ['reaches from the next look to the last', {}, 2, 'round 2, about 1m20s to 6m00s left'],
+    ['falls within a round', {}, 3, 'round 2, about 1m10s to 6m00s left'],
+    ['forgets a slow first round', { turnMs: (round) => (round === 0 ? 300_000 : 10_000) }, 4, 'round 3, about 1m00s to 6m00s left'],
+    ['ends with the round in which the budget does', { budgetMs: 50_000 }, 2, 'round 2, about 40.0s left'],
+  ])('have a time left that %s', async ([, changes, turn, text]) => {
+    const { steps } = await playStory({ settings: vary('N=1,2'), read: () => timed(1), ...changes });
+    expect(steps[turn]?.split(':')[0]).toBe(text);
   });
 
   test('give no further turn to a variant that cannot start, which stays a row', async () => {

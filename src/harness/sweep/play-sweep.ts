@@ -1,7 +1,6 @@
 // Lets the variants take turns, round by round, until each table is settled.
 
 import { known } from '../../runtime/assert.ts';
-import { formatDuration } from '../../runtime/duration.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { Surroundings } from '../compare/rounds/experiment.ts';
@@ -9,6 +8,7 @@ import { type JudgedTable, judgeVariants } from '../compare/variants/judge-varia
 import type { VariantSeries } from '../compare/variants/reading.ts';
 import type { FigureReading, SweepSubject } from './subjects/sweep-subject.ts';
 import type { SweepOptions } from './sweep-options.ts';
+import { describeTimeLeft, estimateTimeLeft, type OpenSubject } from './time-left.ts';
 import type { PreparedSides } from './variant-sides.ts';
 
 export type PlayContext = PreparedSides &
@@ -18,6 +18,8 @@ interface PlayedSubject {
   readonly subject: SweepSubject;
   readonly looks: readonly number[];
   readonly readings: (FigureReading & { readonly round: number })[];
+  /** Time of the latest round, or 0. */
+  roundMs: number;
 }
 
 /** Resolves with what has been measured, also if the signal is aborted. */
@@ -41,14 +43,19 @@ export async function playSweep(
       }
       // Every second round reverses the order of the one before, so that a steady drift of the machine cancels out.
       order = round % 2 === 0 ? random.shuffle(order) : order.toReversed();
-      const left = round === 0 ? '' : `, at most ${roughly(findLongestRestMs(open, round, all, clock.now() - startMs))} left`;
-      for (const played of open)
+      const roundStartMs = clock.now();
+      const estimate = estimateTimeLeft(open.map((played) => toOpenSubject(played, round)), startMs + budgetMs - roundStartMs);
+      for (const played of open) {
+        const subjectStartMs = clock.now();
         for (const side of order) {
           if (hasEnded(played, side.variant)) continue;
+          const left = round === 0 ? '' : `, ${describeTimeLeft(estimate, clock.now() - roundStartMs)}`;
           context.onStep(`round ${round + 1}${left}: ${side.name}, ${played.subject.figure.name}`);
           for (const reading of await played.subject.measure(side, round, surroundings))
             played.readings.push({ ...reading, round });
         }
+        played.roundMs = clock.now() - subjectStartMs;
+      }
       open = open.filter((played) => !isDone(played, round + 1, all, context));
     }
   } catch (error) {
@@ -59,7 +66,7 @@ export async function playSweep(
 
 function begin(subject: SweepSubject, { rounds, failures }: PlayContext): PlayedSubject {
   const readings = [...failures].map(([variant, reason]) => ({ variant, round: 0, problem: { kind: 'error', reason } as const }));
-  return { subject, looks: rounds === undefined ? subject.looks : [rounds], readings };
+  return { subject, looks: rounds === undefined ? subject.looks : [rounds], readings, roundMs: 0 };
 }
 
 /** A variant that cannot run, or has given a wrong result, gets no further turn. */
@@ -92,37 +99,14 @@ function listSeries({ subject, readings }: PlayedSubject): VariantSeries[] {
   }));
 }
 
-function describePlan(all: readonly PlayedSubject[], { sides, budgetMs = Infinity }: PlayContext): string {
-  const shortest = roughly(
-    Math.min(
-      budgetMs,
-      sum(all, ({ subject, looks }) => subject.roundMs * known(looks[0], 'a subject has looks')),
-    ),
-  );
-  const longest = roughly(
-    Math.min(
-      budgetMs,
-      sum(all, (played) => played.subject.roundMs * lastLook(played)),
-    ),
-  );
-  const time = shortest === longest ? `about ${longest}` : `about ${shortest}, and up to ${longest} if they are close`;
-  return `Measuring ${plural(sides.length, 'variant')} takes ${time}. Ctrl-C keeps what has been measured.`;
+function describePlan(all: readonly PlayedSubject[], { sides }: PlayContext): string {
+  const fewest = Math.min(...all.flatMap(({ looks }) => looks));
+  const most = Math.max(...all.map(lastLook));
+  const rounds = fewest === most ? plural(most, 'round') : `${fewest} rounds, and up to ${most} if they are close`;
+  const estimate = most > 1 ? ' The first round shows how long that is.' : '';
+  return `Measuring ${plural(sides.length, 'variant')} takes ${rounds}.${estimate} Ctrl-C keeps what has been measured.`;
 }
 
-/** Scales the expected times by how long the rounds so far have really taken. */
-function findLongestRestMs(
-  open: readonly PlayedSubject[],
-  rounds: number,
-  all: readonly PlayedSubject[],
-  spentMs: number,
-): number {
-  const playedRounds = ({ readings }: PlayedSubject): number => new Set(readings.map(({ round }) => round)).size;
-  const expectedMs = sum(all, (played) => played.subject.roundMs * playedRounds(played));
-  const restMs = sum(open, (played) => played.subject.roundMs * (lastLook(played) - rounds));
-  return expectedMs === 0 ? restMs : (restMs * spentMs) / expectedMs;
-}
-
-function roughly(ms: number): string {
-  const unitMs = ms < 120_000 ? 5_000 : 60_000;
-  return formatDuration(Math.max(1, Math.round(ms / unitMs)) * unitMs);
+function toOpenSubject({ roundMs, looks }: PlayedSubject, rounds: number): OpenSubject {
+  return { roundMs, roundsLeft: looks.map((look) => look - rounds).filter((left) => left > 0) };
 }

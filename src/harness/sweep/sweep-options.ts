@@ -9,8 +9,8 @@ export interface SweptScenario {
   readonly name: string;
   /** The arguments of `run`. */
   readonly args: readonly string[];
-  /** Expected time of one run, from its start to its end. */
-  readonly runMs: number;
+  /** Duration of the load. */
+  readonly loadMs: number;
 }
 
 export interface SweepOptions {

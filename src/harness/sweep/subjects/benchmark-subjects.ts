@@ -16,9 +16,6 @@ import { failureOf, type FigureReading, type SubjectContext, type SweepSubject }
 
 const LOOKS = [5, 10, 20];
 
-/** Time of one paired round on two cores: a second for a benchmark that needs no warm-up, and up to four for others. */
-const PAIR_MS = 2_000;
-
 /** The program that times a benchmark uses syntax that older versions lack. */
 const MIN_NODE = 24;
 
@@ -86,7 +83,6 @@ function pairSides(base: VariantSide, head: VariantSide): Projects {
 class BenchmarkSubject implements SweepSubject {
   readonly figure: SweptFigure;
   readonly looks = LOOKS;
-  readonly roundMs: number;
   readonly #found: ReadonlyMap<VariantSide, FoundBenchmark>;
   readonly #listings: readonly Listing[];
   /** The variants that have the benchmark and have not failed. The first is the reference. */
@@ -96,7 +92,6 @@ class BenchmarkSubject implements SweepSubject {
 
   constructor(name: string, found: ReadonlyMap<VariantSide, FoundBenchmark>, listings: readonly Listing[]) {
     this.figure = { kind: 'microbenchmark', name, measure: 'time', unit: 'ns', better: 'lower' };
-    this.roundMs = PAIR_MS * Math.max(1, found.size - 1);
     this.#found = found;
     this.#listings = listings;
     this.#working = new Set(found.keys());

@@ -14,7 +14,7 @@ const LOOKS = [3, 6, 12];
 /** Time limit for one run of a command, if the user gave no budget. */
 const LIMIT_MS = 3_600_000;
 
-/** Runs each command once for each variant, to learn its names and its time. That run also builds, so it is not judged. */
+/** Runs each command once for each variant, to learn its names. That run also builds, so it is not judged. */
 export async function listCommandSubjects(context: SubjectContext): Promise<SweepSubject[]> {
   const subjects: SweepSubject[] = [];
   for (const command of context.commands) subjects.push(await makeSubject(command, context));
@@ -22,9 +22,8 @@ export async function listCommandSubjects(context: SubjectContext): Promise<Swee
 }
 
 async function makeSubject(command: string, context: SubjectContext): Promise<SweepSubject> {
-  const { sides, variants, clock } = context;
+  const { sides, variants } = context;
   const name = makeId(command);
-  const startMs = clock.now();
   const trials = new Map<VariantSide, readonly Figure[] | ExperimentError>();
   for (const side of sides) {
     context.onStep(`${name}, for ${side.name}`);
@@ -35,7 +34,6 @@ async function makeSubject(command: string, context: SubjectContext): Promise<Sw
   return {
     figure: { kind: 'command', name, measure: 'reported', unit: 'ns', better: 'lower' },
     looks: LOOKS,
-    roundMs: clock.now() - startMs,
     async measure(side): Promise<readonly FigureReading[]> {
       const trial = trials.get(side);
       const figures = trial instanceof ExperimentError ? trial : await readFigures(command, side, context);

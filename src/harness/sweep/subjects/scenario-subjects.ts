@@ -15,21 +15,20 @@ const LOOKS = [3, 5, 8];
 /** A search takes minutes, and confirms its own answer. The second round runs in the opposite order. */
 const SEARCH_LOOKS = [2];
 
-/** A run counts as hung if it exceeds its expected time by this much. The limit leaves time to build images. */
+/** A run counts as hung if it outlasts its load by this much. The limit leaves time to build images, and to search for a rate. */
 const MAX_OVERRUN_MS = 30 * 60_000;
 
 export function listScenarioSubjects(context: SubjectContext): SweepSubject[] {
   return context.scenarios.map((scenario, at) => makeSubject(scenario, at, context));
 }
 
-function makeSubject({ name, args, runMs }: SweptScenario, position: number, context: SubjectContext): SweepSubject {
-  const { sides, findsMaxRate, resultFolder, seed, clock, signal } = context;
+function makeSubject({ name, args, loadMs }: SweptScenario, position: number, context: SubjectContext): SweepSubject {
+  const { findsMaxRate, resultFolder, seed, clock, signal } = context;
   let measure: ScenarioMeasure | undefined = findsMaxRate ? 'highest rate' : undefined;
   const printed = new Set<string>();
   return {
     figure: { kind: 'scenario', name, measure: measure ?? 'mean', unit: 'ms', better: 'lower' },
     looks: findsMaxRate ? SEARCH_LOOKS : LOOKS,
-    roundMs: runMs * sides.length,
     async measure(side, round) {
       const path = join('runs', `scenario-${position + 1}-variant-${side.variant + 1}-round-${round + 1}`);
       const folder = join(resultFolder, path);
@@ -38,7 +37,7 @@ function makeSubject({ name, args, runMs }: SweptScenario, position: number, con
         folder,
         // The variants of a round get the same arrivals and keys.
         seed: (seed + round) % Number.MAX_SAFE_INTEGER,
-        timeoutMs: runMs + raisedTimeoutMs(MAX_OVERRUN_MS),
+        timeoutMs: loadMs + raisedTimeoutMs(MAX_OVERRUN_MS),
         cwd: side.project,
         env: { ...environmentForTree(side.project, side.checkout), ...side.variables },
         clock,

@@ -16,8 +16,6 @@ export interface SweepSubject {
   readonly figure: SweptFigure;
   /** The numbers of rounds after which the sweep may stop, ascending. */
   readonly looks: readonly number[];
-  /** Expected time of one round of all variants. */
-  readonly roundMs: number;
   /** Measures one variant once. A variant's failure is a reading. @throws the signal's reason */
   measure(side: VariantSide, round: number, surroundings: Surroundings): Promise<readonly FigureReading[]>;
 }

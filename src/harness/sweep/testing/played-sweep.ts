@@ -24,11 +24,14 @@ export interface SweepStory extends Partial<Pick<PlayContext, 'rounds' | 'budget
   readonly figure?: Partial<SweptFigure>;
   readonly looks?: readonly number[];
   readonly seed?: number;
+  readonly turnMs?: (round: number) => number;
 }
 
 export interface PlayedSweep extends JudgedTable {
   /** The variant of each turn. */
   readonly turns: readonly number[];
+  /** The progress line of each turn. */
+  readonly steps: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -47,15 +50,15 @@ export async function playStory(story: SweepStory): Promise<PlayedSweep> {
   const subject: SweepSubject = {
     figure: { kind: 'scenario', name: 'shop', measure: 'mean', unit: 'ms', better: 'lower', ...story.figure },
     looks,
-    roundMs: TURN_MS * sides.length,
     measure({ variant }, round) {
       const reading = read({ variant, round, position: turns.length, random, interrupt: () => controller.abort() });
       controller.signal.throwIfAborted();
       turns.push(variant);
-      clock.advance(TURN_MS);
+      clock.advance(story.turnMs?.(round) ?? TURN_MS);
       return Promise.resolve([{ ...reading, variant }]);
     },
   };
+  const steps: string[] = [];
   const notes = new Set<string>();
   const context = {
     variants,
@@ -64,9 +67,9 @@ export async function playStory(story: SweepStory): Promise<PlayedSweep> {
     rounds,
     budgetMs,
     notes,
-    onStep() {},
+    onStep: (step: string) => void steps.push(step),
     onNote: (note: string) => void notes.add(note),
   };
   const [judged] = await playSweep([subject], context, { clock, random, signal: controller.signal, core: undefined });
-  return { ...(judged as JudgedTable), turns, notes: [...notes] };
+  return { ...(judged as JudgedTable), turns, steps, notes: [...notes] };
 }
