@@ -21,9 +21,10 @@ test('a flag that several commands share is printed once, and each of them links
   expect(shared).toContain('| flag of `one`, `two` |');
 });
 
-test('a command shows only its first example, after its notes', () => {
+test('a command shows its first example, and leaves its other notes to --help', () => {
   const notes = 'Examples:\n  # A comment:\n  windtunnel one a\n\nIt ends soon.';
   const moreNotes = 'More examples:\n  windtunnel one b\n  windtunnel one c';
   const { commands = '' } = commandParts([{ ...command('one', {}), notes, moreNotes }]);
-  expect(commands).toContain('It ends soon.\n\n```\nwindtunnel one a\n```');
+  expect(commands).toContain('```\nwindtunnel one a\n```');
+  expect(commands).not.toMatch(/It ends soon|one b/);
 });
