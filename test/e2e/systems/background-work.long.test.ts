@@ -104,7 +104,37 @@ for (;;)
   const [file = ''] = globSync(join(project.folder, 'results/*/run.json'));
   const { linkUse } = JSON.parse(readFileSync(file, 'utf8')).scenarios[0];
   expect(linkUse.used).toBe(true);
-  expect(project.read(file.slice(project.folder.length).replace('run.json', 'report.html'))).toContain('to check whether the faults lose or repeat background work');
+  expect(project.read(file.slice(project.folder.length).replace('run.json', 'report.html'))).toContain(
+    'to check whether the faults lose or repeat background work',
+  );
+});
+
+const WAIT = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)';
+
+test.for([
+  [
+    'loses a job in a crash',
+    `if (isFirstStart && ++jobs === 10) for (;;) ${WAIT}; else await call('POST', '/receipts')`,
+    '5s',
+    96,
+  ],
+  ['is slow, and takes no job before the crash', `await call('POST', '/receipts'); ${SLEEP}`, '1m', 0],
+] as const)('in one pass with faults, a worker that %s', { tags: 'nightly' }, async ([, onJob, drainTimeout, code]) => {
+  const worker = `${CALL} import { appendFileSync, readFileSync } from 'node:fs';
+appendFileSync('starts.txt', 'x');
+const isFirstStart = readFileSync('starts.txt').length === 1;
+await call('HEAD', '/jobs'); console.log('started');
+for (let jobs = 0; ; )
+  if ((isFirstStart && ${code === 0}) || !(await call('GET', '/jobs'))) ${WAIT};
+  else { ${onJob} }`;
+  const faults = "faults: [{ kind: 'crash', target: 'worker', at: '3s', duration: '500ms' }]";
+  const scenario = FILES['shop.ts']
+    .replace(/thresholds: .*/, `${faults}, backgroundWork: { drainTimeout: '${drainTimeout}' },`)
+    .replace(/executor: .* iterations: 20/, "executor: 'constant-arrival-rate', rate: 10, duration: '7s', preAllocatedVUs: 70");
+  using project = new Project({ ...FILES, 'worker.mjs': worker, 'shop.ts': scenario });
+  const running = start(['run', 'shop.ts'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(code);
+  expect(running.out().includes('may have lost or repeated work')).toBe(code === 96);
 });
 
 test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {
