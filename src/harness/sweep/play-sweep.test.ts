@@ -107,7 +107,12 @@ describe('the rounds', () => {
     ['is not guessed in the first round', {}, 1, 'round 1'],
     ['reaches from the next look to the last', {}, 2, 'round 2, about 1m20s to 6m00s left'],
     ['falls within a round', {}, 3, 'round 2, about 1m10s to 6m00s left'],
-    ['forgets a slow first round', { turnMs: (round) => (round === 0 ? 300_000 : 10_000) }, 4, 'round 3, about 1m00s to 6m00s left'],
+    [
+      'forgets a slow first round',
+      { turnMs: (round) => (round === 0 ? 300_000 : 10_000) },
+      4,
+      'round 3, about 1m00s to 6m00s left',
+    ],
     ['ends with the round in which the budget does', { budgetMs: 50_000 }, 2, 'round 2, about 40.0s left'],
   ])('have a time left that %s', async ([, changes, turn, text]) => {
     const { steps } = await playStory({ settings: vary('N=1,2'), read: () => timed(1), ...changes });

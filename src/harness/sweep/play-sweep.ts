@@ -44,7 +44,10 @@ export async function playSweep(
       // Every second round reverses the order of the one before, so that a steady drift of the machine cancels out.
       order = round % 2 === 0 ? random.shuffle(order) : order.toReversed();
       const roundStartMs = clock.now();
-      const estimate = estimateTimeLeft(open.map((played) => toOpenSubject(played, round)), startMs + budgetMs - roundStartMs);
+      const estimate = estimateTimeLeft(
+        open.map((played) => toOpenSubject(played, round)),
+        startMs + budgetMs - roundStartMs,
+      );
       for (const played of open) {
         const subjectStartMs = clock.now();
         for (const side of order) {

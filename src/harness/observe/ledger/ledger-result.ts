@@ -73,7 +73,9 @@ export function listUnprovenWrites(ledger: Ledger, effects: readonly Effect[], n
   const ofServing = ledger
     .listBackgroundWrites()
     .filter(({ id, call }) => !ledger.roles.isWorker(call.from) && !effects.some((effect) => effect.id === id))
-    .filter((each) => each.rows.total >= MIN_CALLS && !isActive(each.calls, nowMs) && listPossibleCauses(each, ledger).length > 0);
+    .filter(
+      (each) => each.rows.total >= MIN_CALLS && !isActive(each.calls, nowMs) && listPossibleCauses(each, ledger).length > 0,
+    );
   return [...listUnsteadyWrites(ledger, effects), ...ofServing];
 }
 

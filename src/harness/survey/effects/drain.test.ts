@@ -38,7 +38,10 @@ test.for<[string, string, number, Partial<DrainPlan>, boolean]>([
   expect(describeOpenEffects(ledger, plan, after(20_000)) !== undefined).toBe(waits);
 });
 
-const losesOne = (call = {}): Job => (number) => (number === 5 ? [] : [call]);
+const losesOne =
+  (call = {}): Job =>
+  (number) =>
+    number === 5 ? [] : [call];
 
 test.for<[string, Job, Partial<DrainPlan>, boolean]>([
   ['each request has its write', () => [{}], {}, false],

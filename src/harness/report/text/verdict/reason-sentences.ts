@@ -2,7 +2,12 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { describeDoubtful, describeTotals, describeRepeated, describeUnfinished } from '../../../observe/ledger/ledger-sentences.ts';
+import {
+  describeDoubtful,
+  describeTotals,
+  describeRepeated,
+  describeUnfinished,
+} from '../../../observe/ledger/ledger-sentences.ts';
 import { isAboutFailures, nameOfCheck } from '../../../result/evidence.ts';
 import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';

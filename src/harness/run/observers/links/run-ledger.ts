@@ -15,7 +15,12 @@ import { hasLoggedError } from '../../../observe/logs/log-patterns.ts';
 import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 import { listExpectedEffects, reliesOnCounts } from '../../../scenario/expected-effects.ts';
-import { describeOpenEffects, describeOpenWrites, describeUnprovenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
+import {
+  describeOpenEffects,
+  describeOpenWrites,
+  describeUnprovenWrites,
+  type DrainPlan,
+} from '../../../survey/effects/drain.ts';
 import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
 import { WorkWatch } from '../../../survey/effects/work-watch.ts';
 import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
