@@ -52,7 +52,7 @@ const lacking = { from: 'worker', name: 'POST /receipts', count: 49, isActive: f
 
 test.for<[string, object, object[], RegExp[]]>([
   ['every write has a whole ratio', {}, [], []],
-  ['a write has none', {}, [lacking], [/^96 the faults may have lost .* 49 times for 10 requests\. .*passes: 'both'/]],
+  ['a write has none', {}, [lacking], [/^96 the faults may have lost .* 49 times for 10 requests\. .*--passes both/]],
   ['such a write goes on', {}, [{ ...lacking, isActive: true }], [/^96 /]],
   ['a backlog hides the ratio', { missing: 2, isActive: true, effect: { isAssumed: true } }, [], [/^96 .*still working/]],
   ['a write of several routes falls short', { missing: 2, effect: { isShared: true } }, [], [/^96 .*seems to lack 2 writes/]],
