@@ -26,7 +26,8 @@ export function withDefaultPasses(scenario: ScenarioData): ScenarioData {
 
 function usesSwitchByDefault({ system, preferLinks, faults, nemesis }: ScenarioData): boolean {
   if (system.kind !== 'containers' && system.kind !== 'compose-file') return false;
-  return system.network === undefined && preferLinks !== true && [...faults, ...(nemesis?.mix ?? [])].some(needsLinks);
+  const hasChosen = preferLinks === true || ('network' in system && system.network !== undefined);
+  return !hasChosen && [...faults, ...(nemesis?.mix ?? [])].some(needsLinks);
 }
 
 /** Whether the scenario starts a system for the survey alone. */

@@ -170,7 +170,8 @@ function describeBreakdown({ statusReason = 'no reason given', invalid }: Scenar
   return `failed: ${why.replace(/( The end of .*)?:$/, '')}`;
 }
 
-const LEARN_FIRST = "Use run --passes both, which first learns the right number without faults, or check the jobs' results in a scenario's verify";
+const LEARN_FIRST =
+  "Use run --passes both, which first learns the right number without faults, or check the jobs' results in a scenario's verify";
 
 function describeDoubtfulWork(reason: ReasonOf<'doubtful-work'>, scenario: ScenarioResult): string {
   const ledger = known(scenario.ledger, 'the ledger of a reason');
