@@ -1,5 +1,6 @@
 // Derives the scenarios of the two passes from the user's: the survey, which reads calls, and the timed pass, which measures times.
 
+import type { UntimedFault } from '../faults/fault-kind.ts';
 import { SCRIPT_FLAGS, scriptFlagsOf } from '../k6/given-variables.ts';
 import type { LedgerResult } from '../result/parts/ledger.ts';
 import { factsOf } from '../systems/registry.ts';
@@ -17,17 +18,21 @@ const NO_SCRIPT_OUTPUT = { K6_OUT: '', K6_CONSOLE_OUTPUT: '', K6_LOG_OUTPUT: 'no
 /** A worker needs a service that gets the requests, and a queue. */
 const MIN_SERVICES_WITH_WORKER = 3;
 
-/** Adds a survey if faults act on the switch. That shows no calls, so one pass would not even notice a worker whose jobs it loses. */
 export function withDefaultPasses(scenario: ScenarioData): ScenarioData {
-  const { passes, readCalls, system } = scenario;
-  if (passes !== undefined || readCalls === false || !usesSwitchByDefault(scenario) || !reliesOnCounts(scenario)) return scenario;
-  return factsOf(system).services.length < MIN_SERVICES_WITH_WORKER ? scenario : { ...scenario, passes: 'both' };
+  const { passes, faults, nemesis } = scenario;
+  const needsSurvey = passes === undefined && mayHideWorker(scenario, [...faults, ...(nemesis?.mix ?? [])]);
+  return needsSurvey ? { ...scenario, passes: 'both' } : scenario;
 }
 
-function usesSwitchByDefault({ system, preferLinks, faults, nemesis }: ScenarioData): boolean {
+/** Whether the faults act on the switch. That shows no calls, so only a survey would notice a worker whose jobs they lose. */
+export function mayHideWorker(scenario: ScenarioData, faults: readonly UntimedFault[]): boolean {
+  if (scenario.readCalls === false || !usesSwitchByDefault(scenario) || !faults.some(needsLinks)) return false;
+  return reliesOnCounts(scenario) && factsOf(scenario.system).services.length >= MIN_SERVICES_WITH_WORKER;
+}
+
+function usesSwitchByDefault({ system, preferLinks }: ScenarioData): boolean {
   if (system.kind !== 'containers' && system.kind !== 'compose-file') return false;
-  const hasChosen = preferLinks === true || ('network' in system && system.network !== undefined);
-  return !hasChosen && [...faults, ...(nemesis?.mix ?? [])].some(needsLinks);
+  return preferLinks !== true && !('network' in system && system.network !== undefined);
 }
 
 /** Whether the scenario starts a system for the survey alone. */

@@ -4,6 +4,7 @@ import { known } from '../../../runtime/assert.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { faultsOf } from '../../scenario/nemesis.ts';
+import { mayHideWorker } from '../../scenario/passes.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import { varied } from '../../scenario/variant.ts';
@@ -97,10 +98,12 @@ export function variantOf(target: HuntTarget, plan: Plan): Omit<Variant<string>,
     duration: durationText(durationMs),
     ...(optional && { optional }),
   }));
+  const planned = plan.faults.map(({ fault }) => fault);
+  const needsSurvey = target.written.passes !== 'combined' && mayHideWorker(target.valid, planned);
   return {
     warmup: durationText(warmupOf(target)),
     warmupLimit: '0s',
-    passes: 'combined',
+    passes: needsSurvey ? 'both' : 'combined',
     loads: loadChanges(target, plan),
     faults: faults as unknown as NonNullable<Variant<string>['faults']>,
     // Operations may fail or be slow. Only wrong results, crashed members and persistent failures count as findings.
