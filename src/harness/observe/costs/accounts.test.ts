@@ -85,7 +85,21 @@ test.each([
   [{}, 'a', [], undefined],
 ])('the requests %j, with the leader %s and the targets %j, went through %s', (requestBytes, leader, targets, through) => {
   const work = workOf({ a: { bytes: 10 }, b: { bytes: 10 }, c: { bytes: 90 } }, { requestBytes });
-  expect(findEntry(work, ['a', 'b', 'c'], leader, targets)).toBe(through);
+  const replicas = ['a', 'b', 'c'].map((id) => ({ id, service: 'db', hasRoles: false }));
+  expect(findEntry(work, replicas, leader, targets)).toBe(through);
+});
+
+test.each([
+  [['api', 'postgres'], [], undefined],
+  [['api', 'postgres'], ['postgres'], undefined],
+  [['api', 'postgres', 'redis'], [], undefined],
+  [['etcd1', 'etcd2', 'etcd3'], [], 'follower'],
+  [['east', 'west', 'north'], ['east', 'west', 'north'], 'follower'],
+])('requests to the first of the services %j, of which %j have roles, went through %s', (ids, withRoles, through) => {
+  const [entry, busiest] = ids;
+  const work = workOf({ [entry]: { bytes: 10 }, [busiest]: { bytes: 90 } }, { requestBytes: { [entry]: 100 } });
+  const replicas = ids.map((id) => ({ id, service: id, hasRoles: withRoles.includes(id) }));
+  expect(findEntry(work, replicas)).toBe(through);
 });
 
 test('a fault on a named member is named by its role, and by a number if its options differ', () => {

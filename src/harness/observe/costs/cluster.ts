@@ -28,8 +28,20 @@ export function hasCheckedLoad({ loads }: Pick<ValidScenario, 'loads'>): boolean
   return Object.values(loads).some(({ workload }) => isChecked(workload));
 }
 
+/**
+ * Returns the replicas that can be each other's leader and followers, which an API and its database cannot. These are the members
+ * with roles, or else those whose services differ only by a number, such as etcd1 and etcd2. Empty if there are fewer than two.
+ */
+export function listPeers(replicas: readonly Member[]): string[] {
+  const withRoles = replicas.filter(({ hasRoles }) => hasRoles);
+  const namesakes = Map.groupBy(replicas, ({ service }) => service.replaceAll(/[-_]?\d+/g, ''));
+  const groups = [withRoles, ...[...namesakes.values()].toSorted((a, b) => b.length - a.length)];
+  const peers = groups.find(({ length }) => length > 1) ?? [];
+  return peers.map(({ id }) => id);
+}
+
 /** Returns the replica that sent the most to other members. Without `role`, it stands for the leader. */
-export function findBusiestSender(work: Work, replicas: readonly string[]): string | undefined {
+function findBusiestSender(work: Work, replicas: readonly string[]): string | undefined {
   const senders = replicas.flatMap((member) => {
     const bytes = work.members.get(member)?.bytes;
     return bytes === undefined || bytes === 0 ? [] : { member, bytes };
@@ -37,17 +49,22 @@ export function findBusiestSender(work: Work, replicas: readonly string[]): stri
   return senders.toSorted((a, b) => b.bytes - a.bytes)[0]?.member;
 }
 
-/** @param targets the members that a fault is about to hit */
+/**
+ * Returns the role of the peer that got nearly all requests. Undefined for a system without peers.
+ * @param targets the members that a fault is about to hit
+ */
 export function findEntry(
   work: Work,
-  replicas: readonly string[],
-  leader: string | undefined = findBusiestSender(work, replicas),
+  replicas: readonly Member[],
+  knownLeader?: string,
   targets: readonly string[] = [],
 ): CostAccount['through'] {
+  const peers = listPeers(replicas);
+  const leader = knownLeader ?? findBusiestSender(work, peers);
   const bytesTo = (members: readonly string[]): number => sum(members.flatMap((each) => work.requestBytes.get(each) ?? []));
-  const total = bytesTo(replicas);
+  const total = bytesTo(peers);
   if (leader === undefined || total === 0) return undefined;
-  const followers = replicas.filter((each) => each !== leader);
+  const followers = peers.filter((each) => each !== leader);
   if (bytesTo([leader]) >= NEARLY_ALL * total) return 'leader';
   if (bytesTo(followers.filter((each) => targets.includes(each))) >= NEARLY_ALL * total) return 'target';
   return bytesTo(followers) >= NEARLY_ALL * total ? 'follower' : 'any';

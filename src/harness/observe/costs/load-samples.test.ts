@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Availability } from '../../load/statistics/faults/availability.ts';
-import { measureOutage, measureResponseTime } from './load-samples.ts';
+import { hasRecovered, measureOutage, measureResponseTime } from './load-samples.ts';
 import { OperationTimes } from './operation-times.ts';
 
 test.for([
@@ -43,4 +43,17 @@ test('the mean time under load has the waits of a few, but no failure and no thi
 
   expect(times.meanDuring({ fromMs: 1_000, toMs: 3_000 })).toBe(10);
   expect(times.meanDuring({ fromMs: 1_000, toMs: 2_000 })).toBeUndefined();
+});
+
+test.for([
+  [['db1', 'db2', 'db3'], false],
+  [['db', 'api', 'cache'], true],
+])('among the services %j, the first gets no traffic after its fault: whether it has recovered is %s', ([ids, expected]) => {
+  const readAt = (atMs) => ids.map((id, at) => [id, { sentBytes: at * atMs, receivedBytes: at === 0 ? 0 : atMs }]);
+  const traffic = [0, 1_000, 2_000, 3_000, 4_000].map((atMs) => ({ atMs, traffic: new Map(readAt(atMs)) }));
+  const replicas = ids.map((id) => ({ id, service: id, hasRoles: false }));
+  const recorded = { during: () => ({ members: new Map() }) };
+  const records = { traffic, replicas, recorded, recorder: { availability: new Availability(), hasWrites: false } };
+
+  expect(hasRecovered({ nodes: [ids[0]], startMs: 1_000, endMs: 2_000 }, 4_000, records)).toBe(expected);
 });

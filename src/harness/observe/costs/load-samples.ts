@@ -10,7 +10,7 @@ import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { CostSample } from './accounts.ts';
 import { type CatchUp, measureCatchUp } from './catch-up.ts';
-import { findEntry } from './cluster.ts';
+import { findEntry, listPeers } from './cluster.ts';
 import { findLeaderAt, nameFault } from './fault-names.ts';
 import type { OperationTimes } from './operation-times.ts';
 import type { RecordedWork } from './recorded-work.ts';
@@ -119,11 +119,7 @@ function findCatchUp(
   if (!coversPeriod(traffic, { fromMs: startMs, toMs: windowEndMs })) return undefined;
   const countWritten = (member: string, period: Interval): number | undefined =>
     recorded.during(period).members.get(member)?.diskBytes;
-  return measureCatchUp(
-    traffic,
-    { targets: nodes, startMs, endMs, windowEndMs, countWritten },
-    replicas.map(({ id }) => id),
-  );
+  return measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs, countWritten }, listPeers(replicas));
 }
 
 /** Returns the times without service, and names those that were still growing at the end of the window. */
@@ -156,7 +152,7 @@ export function measureResponseTime({ timeline }: Pick<ScenarioResult, 'timeline
 
 function findEntryDuring(period: Interval, { result, recorded, replicas }: LoadRecords, targets?: readonly string[]) {
   const ids = replicas.map(({ id }) => id);
-  return findEntry(recorded.during(period), ids, findLeaderAt(result.roles, ids, period.toMs), targets);
+  return findEntry(recorded.during(period), replicas, findLeaderAt(result.roles, ids, period.toMs), targets);
 }
 
 function countSuccesses({ timeline, durationMs }: LoadRecords['result'], period: Interval): number {

@@ -33,7 +33,6 @@ export async function sampleSingleOperations(
   replicas: readonly Member[],
 ): Promise<SingleSamples> {
   const pause = (ms: number): Promise<void> => sleep(clock, ms, signal).catch(() => {});
-  const ids = replicas.map(({ id }) => id);
   const kinds = await generators.listOperationKinds();
   const order = { maxOperations: plan.maxOperations, durationMs: plan.batchesMs / kinds.length, timeoutMs: plan.timeoutMs };
   const playBatch = async (kind: OperationKind): Promise<PlayedBatch> => {
@@ -60,7 +59,7 @@ export async function sampleSingleOperations(
         failures.set(name, `single operations failed after the load${codes[0] === undefined ? '' : `, with ${codes[0]}`}`);
         continue;
       }
-      const through = findEntry(work, ids, system.roles?.leader(replicas[0]?.service));
+      const through = findEntry(work, replicas, system.roles?.leader(replicas[0]?.service));
       const totals = { aloneMs: findTimeAlone(timesMs, replicas.length) };
       samples.push({ kind: 'operation', name, through, work: subtractIdle(work, idle), operations: timesMs.length, totals });
     }
