@@ -38,6 +38,16 @@ describe('the first screen', () => {
     expect(first).not.toContain('?');
   });
 
+  test('draws no sparkline beside a figure without a value', () => {
+    const { body } = shown({ requests: [{ ...requests[0], timed: 30 }] });
+    const tiles = [...body.matchAll(/<div class="tile"><dt>(p\d+)<\/dt><dd><strong class="">(.*?)<\/strong>(<svg)?/g)];
+    expect(tiles.map(([, name, text, drawing]) => [name, text, drawing !== undefined])).toEqual([
+      ['p50', '4.00ms', true],
+      ['p95', '20.0ms†', true],
+      ['p99', '–', false],
+    ]);
+  });
+
   test('says when a percentile is only a bound', () => {
     const loads = [{ load: 'registers', ended: 1_000, ok: 975, failed: 25, dropped: 3, runningMs: 1, okPerSecond: 95 }];
     expect(shown({ requests, loads }).first).toContain('p99 ≥80.0ms dropped requests');
@@ -153,6 +163,11 @@ describe('the page of a comparison', () => {
       ['head', [11, 11, 11, 11, 11]],
     ]);
     expect(lines('Response time by percentile')).toHaveLength(2);
+  });
+
+  test('has no ratio beside a figure without a value', () => {
+    const few = runOf({ ...head.scenarios[0], requests: head.scenarios[0].requests.map((row) => ({ ...row, timed: 30 })) });
+    expect(wordsOf(renderComparisonPage([compareRuns(base, few)], [base, few]))).toContain('p99 – 1.10ms in the base');
   });
 
   test('has bars to scale', () => {

@@ -15,7 +15,7 @@ export interface KeyFigure {
   readonly name: string;
   /** Colour of the figure's sparkline. */
   readonly colour: 'ok' | 'bad' | 'p50' | 'p95' | 'p99';
-  /** Returns the figure's value, or undefined if it was not measured. */
+  /** Returns the figure's value, or undefined if it was not measured or has too few samples. */
   readonly value: (entry: Headline) => number | undefined;
   readonly text: (entry: Headline) => string;
   /** Returns the small text that goes with the value. */
@@ -49,7 +49,7 @@ function percentileFigure(name: 'p50' | 'p95' | 'p99', note: KeyFigure['note']):
   return {
     name,
     colour: name,
-    value: (entry) => entry[name],
+    value: (entry) => (isMerelyMaximum(entry.timed, name) ? undefined : entry[name]),
     text: (entry) => percentileText(entry, name),
     note(entry, noun) {
       if (entry.max === undefined) return 'nothing succeeded';
@@ -84,7 +84,8 @@ export function keyFigures(scenario: ScenarioResult): Part {
         ? `${text(before)}${name === 'rate' ? ' ok' : ''} before, ${text(during)} during`
         : note(whole, subjectNoun(scenario));
     const isBad = name === 'errors' && whole.failed > 0;
-    return markup`<div class="tile"><dt>${name}</dt><dd><strong class="${isBad ? 'bad' : ''}">${text(whole)}</strong>${sparkline(shown, figure)}<span class="note">${below}</span></dd></div>`;
+    const drawing = figure.value(whole) !== undefined && sparkline(shown, figure);
+    return markup`<div class="tile"><dt>${name}</dt><dd><strong class="${isBad ? 'bad' : ''}">${text(whole)}</strong>${drawing}<span class="note">${below}</span></dd></div>`;
   })}</dl>`;
 }
 
