@@ -13,7 +13,7 @@ import { noSuccessWords } from '../figures/loads-table.ts';
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { observedText, labelThresholds, warmUpWarning } from './threshold-table.ts';
 import { describeNoProgress, describeOutage, describeStillSlow, describeSubjectReason } from './subject-sentences.ts';
-import { checkedWords } from './verdict-lines.ts';
+import { checkedWords, describeUncheckedSpeed } from './verdict-lines.ts';
 import { theLoad } from '../../../result/shown-names.ts';
 
 /** Returns a sentence for each warning. Warnings do not fail the run. */
@@ -108,7 +108,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
       return `threshold ${metric} ${threshold} has passed without any sample, as it does in k6: check its metric and its tags`;
     }
     case 'late-generator':
-      return `the times and rates of this run are unreliable: ${scenario.lateness?.[0]}`;
+      return describeLateness(scenario);
     case 'failed':
       return describeBreakdown(scenario);
     case 'aborted':
@@ -182,4 +182,12 @@ function describeWork({ kind, entry: at }: ReasonOf<'unfinished-work'>, { ledger
   return kind === 'repeated-work'
     ? `${describeRepeated(entry)}. If that does no harm, set the scenario's backgroundWork.drainTimeout to '0s'`
     : `${describeUnfinished(entry, counted)}. If a retry takes longer, raise the scenario's backgroundWork.drainTimeout`;
+}
+
+/** In a k6 script, a search or `bench`, a threshold that has held stands, because a late generator only makes the times longer. */
+function describeLateness(scenario: ScenarioResult): string {
+  const problem = scenario.lateness?.[0];
+  if (scenario.verdicts.fast === 'passed' && describeUncheckedSpeed(scenario) === undefined)
+    return `the thresholds held, although the times may include delays of the load generator: ${problem}`;
+  return `the times and rates of this run are unreliable: ${problem}`;
 }

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { decide } from '../../../verdict/decide.ts';
+import { describeWarnings } from './reason-sentences.ts';
 import { verdictsOf } from './verdict-lines.ts';
 
 test('what was checked names each workload once', () => {
@@ -55,4 +57,32 @@ test.each([
   const checked = { operations: 480, of: 480, succeeded: 322 };
   const lines = verdictsOf({ ...scenario, checks, checked, verdicts: { ...scenario.verdicts, correct: verdict } });
   expect(lines.find(({ question }) => question === 'correct?')?.words).toContain(words);
+});
+
+/** Returns the verdict `fast?` and the warnings of a scenario whose only threshold has held. */
+function showHeld(threshold: object, lateness?: string[]): string[] {
+  const thresholds = [{ passed: true, aborted: false, observed: 0, ...threshold }];
+  const measured = { ...sampleRun().scenarios[0], thresholds, lateness };
+  const scenario = { ...measured, reasons: decide(measured) };
+  const [{ symbol, words }] = verdictsOf(scenario);
+  return [`${symbol} ${words.split(';')[0]}`, ...describeWarnings(scenario)];
+}
+
+test('a late run whose thresholds are not about speed has no tick for its speed', () => {
+  expect(showHeld({ metric: 'counter{name:oversold}', threshold: 'count<1' }, ['it was late'])).toEqual([
+    '– no threshold is about times or rates',
+    'the times and rates of this run are unreliable: it was late',
+  ]);
+});
+
+test('a late run that kept a limit on its times says why that counts', () => {
+  expect(showHeld({ metric: 'response_time', threshold: 'p(99)<100' }, ['it was late'])).toEqual([
+    '✓ its threshold held',
+    'the thresholds held, although the times may include delays of the load generator: it was late',
+  ]);
+});
+
+test('thresholds without samples give no tick', () => {
+  const [verdict] = showHeld({ metric: 'response_time', threshold: 'p(99)<100', unsampled: true });
+  expect(verdict).toBe('– no threshold on times or rates had any samples');
 });
