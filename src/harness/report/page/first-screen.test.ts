@@ -94,6 +94,12 @@ describe('the first screen', () => {
   });
 });
 
+test('a row of latencies has its name in the first column, which stays in view on a phone', () => {
+  const [table] = /aria-label="Latency">.*?<\/table>/s.exec(shown({}).body) ?? [''];
+  const names = [...table.matchAll(/<th scope="row".*?<\/th>/g)].map(([cell]) => wordsOf(cell).trim());
+  expect(names.slice(0, 2)).toEqual(['phase warmup', 'phase baseline']);
+});
+
 describe('charts', () => {
   test('a short stall stays short, although its percentiles were taken over five seconds', () => {
     const timeline = STEADY.timeline

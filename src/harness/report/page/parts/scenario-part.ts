@@ -43,8 +43,7 @@ import { diskSection } from '../../text/sections/disks.ts';
 import { errorSection } from '../../text/sections/errors.ts';
 import { faultSection } from '../../text/sections/faults.ts';
 import { generatorSection } from '../../text/sections/generator.ts';
-import { groupsOf } from '../../text/figures/latency-table.ts';
-import { latencySection } from '../../text/sections/latency.ts';
+import { latencyPart } from './latency-part.ts';
 import { loadsTable } from '../../text/figures/loads-table.ts';
 import { logSection } from '../../text/sections/logs.ts';
 import { memberAlarms, scenarioAlarms } from '../../text/sections/alarms.ts';
@@ -55,9 +54,6 @@ import { saturationSection } from '../../text/sections/saturation.ts';
 import { section } from '../../text/layout/block.ts';
 import { thresholdSection } from '../../text/sections/thresholds.ts';
 import { withNames } from '../html/phrase-markup.ts';
-
-/** With more rows than this, the table of latencies leaves single routes to the table of routes. */
-const MAX_LATENCY_ROWS = 60;
 
 /** A scenario's HTML, and the sections that it has. */
 export interface ScenarioPart {
@@ -176,13 +172,6 @@ function heatMapSection(scenario: ScenarioResult, { charts, group, mostPoints }:
 
 function percentilePart(scenario: ScenarioResult, context: ScenarioContext): Part {
   return gallery('Percentiles', drawn(percentileCharts(scenario), context, 'of what succeeded'));
-}
-
-function latencyPart(scenario: ScenarioResult): Part {
-  const all = groupsOf(scenario);
-  return sectionPart(
-    latencySection(all.length > MAX_LATENCY_ROWS ? all.filter(({ group }) => group === 'phase' || group === 'load') : all),
-  );
 }
 
 function networkPart(scenario: ScenarioResult, context: ScenarioContext): Part {
