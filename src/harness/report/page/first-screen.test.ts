@@ -127,6 +127,17 @@ describe('charts', () => {
     expect(series('Slowest by operation')['buy']).toEqual([9, null]);
   });
 
+  test('give a route the same colour for its users and for its requests', () => {
+    const course = { ok: [20, 40], failed: [0, 0], p50: [3, 3], p99: [9, 9], max: [9, 9] };
+    const routes = ['GET /orders', 'GET /cart'].map((name, at) => ({ load: `url${at + 1}`, name, isFixed: true }));
+    const operations = routes.toReversed().map(({ load }) => ({ ...course, load, operation: 'GET' }));
+    const users = routes.map(({ load }) => ({ load, counts: [1, 2] }));
+    const { charts } = shown({ routes, users, operationTimelines: { intervalMs: 1_000, operations } }).data;
+    const listColours = (title: string) =>
+      routes.map(({ name }) => charts.find((chart) => chart.title === title).series.find(({ label }) => label === name).colour);
+    expect(listColours('Concurrency')).toEqual(listColours('Throughput by operation'));
+  });
+
   test('no two lines of one look the same', () => {
     expect(new Set(Array.from({ length: 24 }, (_, number) => JSON.stringify(seriesStyle(number)))).size).toBe(24);
     for (const { title, series } of shown({}, troubledRun().scenarios[1]).data.charts)

@@ -20,10 +20,7 @@ export function operationsPart(scenario: ScenarioResult, { charts, group }: Scen
   if (operationTimelines === undefined) return undefined;
   const { intervalMs } = operationTimelines;
   const noun = subjectNoun(scenario) === 'request' ? 'request' : 'operation';
-  // The iterations of a flow with requests have charts of their own.
-  const operations = operationTimelines.operations.filter(
-    ({ operation, isStep }) => scenario.requestTimeline === undefined || isStep === true || operation !== FLOW_NAME,
-  );
+  const operations = listDrawnOperations(scenario);
   const nameOf = ({ operation, isStep }: OperationTimeline): string => {
     if (isStep !== true) return operation === FLOW_NAME ? 'iterations' : operation;
     const isOnlyStep = steps.some((each) => each.operation === operation && each.isRequest !== true);
@@ -66,4 +63,11 @@ export function operationsPart(scenario: ScenarioResult, { charts, group }: Scen
     chart('Throughput', 'per second', 'ok'),
     chart('Failures', 'per second', 'failed'),
   ]}</div></section>`;
+}
+
+/** Lists the operations in the order of their colours. The iterations of a flow with requests have charts of their own. */
+export function listDrawnOperations({ operationTimelines, requestTimeline }: ScenarioResult): OperationTimeline[] {
+  return (operationTimelines?.operations ?? []).filter(
+    ({ operation, isStep }) => requestTimeline === undefined || isStep === true || operation !== FLOW_NAME,
+  );
 }

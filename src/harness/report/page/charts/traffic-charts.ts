@@ -4,21 +4,28 @@ import { sum } from '../../../../runtime/sum.ts';
 import type { ScenarioResult, Second } from '../../../result/schema.ts';
 import type { ChartData } from '../client/chart-data.ts';
 import { type Point, rate } from './scenario-charts.ts';
+import { listDrawnOperations } from './operation-charts.ts';
 import { seriesStyle } from './shades.ts';
 import { labelLoad } from '../../text/load-labels.ts';
 
 /** Returns the chart of active users, with a line for each load if there are several. Empty if no user was seen. */
-export function userCharts({ users = [], routes }: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
+export function userCharts(scenario: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
+  const { users = [], routes } = scenario;
   const peaks = (all: typeof users): number[] =>
     points.map(({ seconds }) => Math.max(...seconds.map((second) => sum(all, ({ counts }) => valueAt(counts, second)))));
   const total = peaks(users);
   if (points.length < 2 || !total.some(Boolean)) return [];
+  // A load with one operation, such as a route, keeps the colour of that operation. Other loads get unused colours.
+  const loadOfLines = listDrawnOperations(scenario).map(({ load }) => load);
+  const findLine = (load: string): number | undefined =>
+    loadOfLines.filter((each) => each === load).length === 1 ? loadOfLines.indexOf(load) : undefined;
   const ofLoads = users.map((each, number) => ({
     label: labelLoad(each.load, { routes }),
-    ...seriesStyle(number + 1),
+    ...seriesStyle(findLine(each.load) ?? loadOfLines.length + number),
     values: peaks([each]),
   }));
-  const series = [{ label: 'active', colour: 'a', style: 'area', values: total } as const, ...(users.length > 1 ? ofLoads : [])];
+  const active = { label: 'active', colour: 'a', style: 'area', values: total } as const;
+  const series = users.length > 1 ? [{ ...active, colour: 'max' } as const, ...ofLoads] : [active];
   return [
     {
       title: 'Concurrency',
