@@ -125,6 +125,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     // The keys continue from the same position, in the new data.
     await page.keyboard.press('Shift+ArrowRight');
     expect(await scenario.locator('[data-title="Response time"] [aria-live]').textContent()).toMatch(/^13\.5s: /);
+    expect(await scenario.locator('[data-title="Response time"] .zoom').innerText()).toBe('Reset zoom');
     await page.keyboard.press('Escape');
     await expect.poll(() => page.getAttribute('[data-roles="1"]', 'viewBox'), WITHIN).toBe('0 0 14 60');
   });
@@ -148,6 +149,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     await page.waitForSelector('.alarm[role=alert]');
     expect(await page.locator('.alarm[role=alert]').textContent()).toContain('connection to the run was lost');
     expect([await page.locator('.outcome.running').count(), await page.title()]).toEqual([0, expect.not.stringContaining('●')]);
+    expect(await page.locator('body').innerText()).not.toMatch(/in progress|running for|status\s+running/);
     expect(await page.locator('#scenario-2 canvas').count()).toBeGreaterThan(2);
     // The browser itself reports the closed connection.
     complaints.splice(0).forEach((complaint) => expect(complaint).toMatch(/net::ERR/));

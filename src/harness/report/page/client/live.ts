@@ -29,6 +29,8 @@ function sayThatItIsLost(): void {
   alarm.role = 'alert';
   alarm.textContent = 'The connection to the run was lost: this is the last known state. Its result folder may hold more.';
   document.querySelector('main')?.prepend(alarm);
-  for (const banner of document.querySelectorAll('.outcome.running')) banner.remove();
+  for (const outdated of document.querySelectorAll('.outcome.running, .while-running')) outdated.remove();
+  const board = document.querySelector('.board');
+  if (board?.textContent.trim() === '') board.remove();
   document.title = document.title.replace('● ', '');
 }

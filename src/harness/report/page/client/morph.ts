@@ -11,6 +11,8 @@ const NAMES = ['id', 'class', 'data-title', 'data-roles'] as const;
 
 /** Gives `old` the attributes and content of `next`. May move nodes out of `next`. */
 export function morph(old: Element, next: Element): void {
+  // The browser code fills the hint on zooming, which is empty in every update.
+  if (old.matches('.zoom')) return;
   morphAttributes(old, next);
   if (!old.matches(DRAWN)) morphChildren(old, next);
   else morph(old.querySelector('figcaption') as Element, next.querySelector('figcaption') as Element);

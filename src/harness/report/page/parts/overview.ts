@@ -19,11 +19,12 @@ import { toHeadline } from '../../text/causes/finding-lines.ts';
 
 /** Shows the run's id, commit, time and machine. `isRunning` says whether the run is still in progress. */
 export function pageHeader({ id, profile, startedAt, finishedAt, environment: on }: Run, isRunning: boolean): Markup {
+  const length = formatDuration(Math.max(0, Date.parse(finishedAt) - Date.parse(startedAt)));
   const facts = [
     ...(profile === undefined ? [] : [`profile ${profile}`]),
     ...(on.git === undefined ? [] : [commitText(on.git)]),
     `${startedAt.slice(0, 19).replace('T', ' ')} UTC`,
-    `${isRunning ? 'running for' : 'took'} ${formatDuration(Math.max(0, Date.parse(finishedAt) - Date.parse(startedAt)))}`,
+    isRunning ? `after ${length}` : `took ${length}`,
     `${on.cpuModel}, ${plural(on.cores, 'core')}, ${formatBytes(on.memoryBytes)}`,
   ];
   return markup`<header class="page"><h1><span>Windtunnel</span> ${id}</h1>
@@ -55,7 +56,7 @@ export function verdictBoard(run: Run, running: RunningState | undefined): Marku
 ${scenarios.map((scenario, at) => markup`<article class="verdicts">${!isOne && inShort(scenario, at)}${at < judged ? verdictList(scenario, at) : UNDER_WAY}${overloadNote(scenario)}</article>`)}</div></section>`;
 }
 
-const UNDER_WAY = markup`<p class="note">in progress: the verdicts come when its load has ended and its responses have been checked</p>`;
+const UNDER_WAY = markup`<p class="note while-running">in progress: the verdicts come when its load has ended and its responses have been checked</p>`;
 
 function outcome(run: Run): Markup {
   const { exit, status, scenarios } = run;

@@ -16,7 +16,7 @@ export function runPart(run: Run, link: FileLink, isRunning: boolean): Markup {
 ${figures([
   ['started', run.startedAt],
   ['finished', isRunning ? undefined : run.finishedAt],
-  ['status', isRunning ? 'running' : run.unfinished === true ? 'unfinished' : run.status],
+  isRunning ? ['status', 'running', 'while-running'] : ['status', run.unfinished === true ? 'unfinished' : run.status],
   ['profile', run.profile],
   ['seed', seeds.length === 0 ? undefined : seeds.join(', ')],
   ['commit', on.git === undefined ? 'no repository' : commitText(on.git)],
