@@ -71,15 +71,19 @@ describe.skipIf(!isThereChromium)('in a browser', { timeout: 120_000 }, () => {
     expect.soft((await row.boundingBox()).height).toBeLessThan(4 * 20);
   });
 
-  test('the words of a violation wrap, unless they repeat a drawing', async () => {
+  test('the words of a violation wrap, unless they repeat a drawing, and stay in view if the drawing scrolls', async () => {
     const run = troubledRun();
     const drawn = run.scenarios[1].checks[0];
+    for (const operation of drawn.violations[0].operations) operation.text += ' of a key with a long name';
     const explanation = `event 807, 3.499s .. 3.671s, process 64: add 407, acknowledged, but not in the final read`;
     run.scenarios[0].checks[0] = { ...drawn, violations: [], explanation };
     const page = await open(run, PHONE);
     const texts = page.locator('.violation pre');
     expect(await texts.first().evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
     expect(await texts.last().evaluate((text) => getComputedStyle(text).whiteSpace)).toBe('pre');
+    const drawing = page.locator('.drawing');
+    expect(await drawing.evaluate((box) => box.scrollLeft)).toBeGreaterThan(0);
+    expect((await drawing.locator('p').first().boundingBox()).x).toBeCloseTo((await drawing.boundingBox()).x, 0);
   });
 
   test('a chart whose last point lies after the end of the load does not look zoomed', async () => {
