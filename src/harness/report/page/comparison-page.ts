@@ -73,9 +73,9 @@ function board(comparisons: readonly Comparison[], labels: readonly string[]): M
 function tableSection(comparisons: readonly Comparison[]): Markup {
   const table = sideBySideTable(comparisons);
   const { shown = [], folded = [] } = Object.groupBy(table.rows, ({ foldedUnder }) => (foldedUnder ? 'folded' : 'shown'));
-  const rest = blockTable('Other figures', { ...table, rows: folded });
+  const rest = blockTable('Other figures', { ...table, rows: folded }, { wrapsRows: true });
   return markup`<section class="card changes"><h2>Changes <span class="note">${table.caption}</span></h2>
-${blockTable('Changes', { ...table, rows: shown })}
+${blockTable('Changes', { ...table, rows: shown }, { wrapsRows: true })}
 ${shown.length > 0 && folded.length > 0 ? markup`<details><summary>${plural(folded.length, 'other figure')}</summary>${rest}</details>` : rest}</section>`;
 }
 

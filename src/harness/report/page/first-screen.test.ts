@@ -187,6 +187,16 @@ describe('the page of a comparison', () => {
     expect(wordsOf(renderComparisonPage([compareRuns(base, few)], [base, few]))).toContain('p99 – 1.10ms in the base');
   });
 
+  test('names each cell of a row, because a phone wraps the row and hides the headings', () => {
+    const [row] = /<table class="wraps-rows">.*?<tbody>.*?<\/tr>/s.exec(page) ?? [''];
+    expect([...row.matchAll(/data-head="(.*?)"/g)].map(([, name]) => name).slice(0, 4)).toEqual([
+      'figure',
+      'base',
+      'head',
+      'change',
+    ]);
+  });
+
   test('has bars to scale', () => {
     const [, before, after] = /class="base" width="([\d.]+)".*?class="head" y="8" width="([\d.]+)"/.exec(page) ?? [];
     expect(Number(after) / Number(before)).toBeCloseTo(10, 0);

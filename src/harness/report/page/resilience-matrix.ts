@@ -29,7 +29,7 @@ export function matrixPart(result: Resilience, links: MatrixLinks): Part {
     head: 'evidence',
     charts: result.rows.map((row) => phraseMarkup(links.toRuns(row))),
   };
-  return markup`<div class="matrix">${blockTable('What each operation did in each failure', matrix, { chartColumn })}</div>`;
+  return markup`<div class="matrix">${blockTable('What each operation did in each failure', matrix, { chartColumn, wrapsRows: true })}</div>`;
 }
 
 /** Shows the rows of one dependency as columns, with one word in each cell. The whole texts follow, folded. */

@@ -38,7 +38,7 @@ function tablePart(table: SweepTable, sweep: Sweep, charts: ChartPlaces): Part {
   const drawn = reference === undefined ? [] : sweep.settings.map((setting, at) => chartOf(table, setting, at, sweep));
   return markup`<section class="card changes"><h2>${table.name} <span class="note">${describeMethod(table).join(', ')}</span></h2>
 ${describeTable(table, sweep).map((sentence) => markup`<p><strong>${phraseMarkup(sentence)}</strong></p>`)}
-${blockParts([sweepTable(table, sweep)], table.name)}</section>
+${blockParts([sweepTable(table, sweep)], table.name, { wrapsRows: true })}</section>
 ${drawn.length > 0 && markup`<div class="card changes"><div class="columns">${drawn.map((chart) => charts.add(chart, note))}</div></div>`}`;
 }
 

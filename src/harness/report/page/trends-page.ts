@@ -199,7 +199,7 @@ function tableOf(series: readonly Trend[], nameOf: NamePoint): Markup {
       ],
     };
   });
-  return dataTable('Series', columns, rows);
+  return dataTable('Series', columns, rows, { wrapsRows: true });
 }
 
 function refusedPart({ refused }: Trends): Part {

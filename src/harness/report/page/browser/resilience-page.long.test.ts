@@ -43,5 +43,8 @@ test.skipIf(!isThereChromium)('the matrix fits into 1300 px, and one cause is sh
     expect(await page.getByText('To repeat it').first().innerText()).toMatch(/run hangs\.ts$/);
     expect(await page.getByText('First set TOKEN').first().isVisible()).toBe(true);
     if (process.env['SHOT']) await page.screenshot({ path: `${process.env['SHOT']}-${count}.png` });
+    await page.setViewportSize({ width: 390, height: 800 });
+    expect.soft(await page.locator('.facts li').last().isVisible()).toBe(true);
+    if (count === 5) expect.soft(await page.locator('.scroll').evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
   }
 });

@@ -30,6 +30,7 @@ function readAssets(hasFlames: boolean): Assets {
     library('dist/uPlot.min.css'),
     readFileSync(sourcePath('harness/report/page/html/page.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/first-screen.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/wrapped-rows.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/requests.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/routes.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/traces.css'), 'utf8'),

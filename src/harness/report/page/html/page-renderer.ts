@@ -18,11 +18,11 @@ import { capitalise, plainText, type Phrase, quoteSentence } from '../../text/la
 import type { FileLink } from './file-link.ts';
 import { type Markup, type Part, isEmpty, markup } from './markup.ts';
 import { phraseMarkup } from './phrase-markup.ts';
-import { dataTable } from './tables.ts';
+import { dataTable, type TableLayout } from './tables.ts';
 import { emphasise, hasContent, renderCell, renderMark } from './cell-markup.ts';
 
 /** The parts of a section that only the page has. */
-export interface PageExtras {
+export interface PageExtras extends TableLayout {
   readonly link?: FileLink;
   /** Charts that follow the blocks. */
   readonly charts?: Part;
@@ -156,7 +156,7 @@ export function blockTable(name: string, table: Table, { chartColumn, ...extras 
     return { mood: phase, cells: arrange(shown, chartColumn?.charts[at]), below: isEmpty(more) ? undefined : more };
   });
   return [
-    dataTable(name, arrange(heads, { head: chartColumn?.head ?? '', isNumber: false }), lines),
+    dataTable(name, arrange(heads, { head: chartColumn?.head ?? '', isNumber: false }), lines, extras),
     notes.length > 0 && markup`<ol class="note">${listItems(notes)}</ol>`,
   ];
 }

@@ -24,12 +24,26 @@ export interface Row {
 /** A longer table scrolls within its own box, so that the page stays short. */
 const MAX_UNSCROLLED_ROWS = 60;
 
+export interface TableLayout {
+  /** Whether a phone wraps each row into several lines, so that its last cell needs no sideways scrolling. Default false. */
+  readonly wrapsRows?: boolean | undefined;
+}
+
 /** Renders a table. The first cell of each row is its heading. Only screen readers see `caption`. */
-export function dataTable(caption: string, columns: readonly Column[], rows: readonly Row[]): Markup {
+export function dataTable(
+  caption: string,
+  columns: readonly Column[],
+  rows: readonly Row[],
+  { wrapsRows = false }: TableLayout = {},
+): Markup {
   const align = (at: number) => (columns[at]?.isNumber === true ? 'n' : 't');
+  // A wrapped row has no headings above it, so each cell carries its own.
+  const label = (at: number): Part => wrapsRows && markup` data-head="${columns[at]?.head}"`;
   const cell = (part: Part, at: number) =>
-    at === 0 ? markup`<th scope="row" class="${align(at)}">${part}</th>` : markup`<td class="${align(at)}">${part}</td>`;
-  return markup`<div class="${rows.length > MAX_UNSCROLLED_ROWS ? 'scroll long' : 'scroll'}" tabindex="0" role="region" aria-label="${caption}"><table>
+    at === 0
+      ? markup`<th scope="row" class="${align(at)}">${part}</th>`
+      : markup`<td class="${align(at)}"${label(at)}>${part}</td>`;
+  return markup`<div class="${rows.length > MAX_UNSCROLLED_ROWS ? 'scroll long' : 'scroll'}" tabindex="0" role="region" aria-label="${caption}"><table${wrapsRows && markup` class="wraps-rows"`}>
 <caption class="unseen">${caption}</caption>
 <thead>${headsAbove(columns)}<tr>${columns.map(({ head }, at) => markup`<th scope="col" class="${align(at)}">${head}</th>`)}</tr></thead>
 <tbody>${rows.map(

@@ -50,7 +50,7 @@ function tableWithBars(caption: string, changes: readonly Change[], sides: Chang
   return blockTable(
     caption,
     { ...whole, columns },
-    { chartColumn: { at, head: sides.join(', then '), charts: changes.map(bars) } },
+    { wrapsRows: true, chartColumn: { at, head: sides.join(', then '), charts: changes.map(bars) } },
   );
 }
 

@@ -24,6 +24,6 @@ export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
     ({ route, service, profile }) => profile && differenceFigure(`${route} in ${service}`, service, profile),
   );
   return markup`<section class="card changes"><h2>CPU time of ${name} <span class="note">for one request without other load</span></h2>
-${dataTable(`CPU time of the routes of ${name}`, columns, rows)}
+${dataTable(`CPU time of the routes of ${name}`, columns, rows, { wrapsRows: true })}
 ${routeCpu.length > MAX_ROWS && markup`<p class="note">gate.json has ${routeCpu.length - MAX_ROWS} more, with smaller gains.</p>`}${figures}</section>`;
 }
