@@ -197,6 +197,19 @@ describe('the page of a comparison', () => {
     ]);
   });
 
+  test('leaves the second in which the warm-up ends out of the distributions', () => {
+    const [scenario] = base.scenarios;
+    const timeline = scenario.timeline.map((second, at) => ({
+      ...second,
+      phase: 'baseline',
+      distribution: [at === 0 ? 40 : 30, 7],
+    }));
+    const run = runOf({ ...scenario, timeline, phases: [{ phase: 'warmup', startMs: 0, endMs: 500 }] });
+    const [, json] = /id="data">(.*?)<\/script>/.exec(renderComparisonPage([compareRuns(run, run)], [run, run]));
+    const chart = (JSON.parse(json) as PageData).charts.find(({ title }) => title === 'Response times');
+    expect(chart.series[0].values).toEqual([0, 1, 0]);
+  });
+
   test('has bars to scale', () => {
     const [, before, after] = /class="base" width="([\d.]+)".*?class="head" y="8" width="([\d.]+)"/.exec(page) ?? [];
     expect(Number(after) / Number(before)).toBeCloseTo(10, 0);

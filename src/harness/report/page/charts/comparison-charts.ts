@@ -48,8 +48,9 @@ export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
  * side has no distribution.
  */
 function distributionChart(sides: readonly Side[]): ChartData[] {
-  const counts = sides.map(({ scenario: { timeline } }) => {
-    const later = timeline.filter(({ phase }) => phase !== 'warmup');
+  const counts = sides.map(({ scenario: { timeline, phases } }) => {
+    const warmUpEndMs = phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0;
+    const later = timeline.filter(({ atMs }) => atMs >= warmUpEndMs);
     const all = new Distribution();
     for (const { distribution } of later.length > 0 ? later : timeline)
       if (distribution !== undefined) all.merge(Distribution.decode(distribution));
