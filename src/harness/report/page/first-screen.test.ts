@@ -38,6 +38,16 @@ describe('the first screen', () => {
     expect(first).not.toContain('?');
   });
 
+  test('draws no sparkline beside a figure without a value', () => {
+    const { body } = shown({ requests: [{ ...requests[0], timed: 30 }] });
+    const tiles = [...body.matchAll(/<div class="tile"><dt>(p\d+)<\/dt><dd><strong class="">(.*?)<\/strong>(<svg)?/g)];
+    expect(tiles.map(([, name, text, drawing]) => [name, text, drawing !== undefined])).toEqual([
+      ['p50', '4.00ms', true],
+      ['p95', '20.0ms†', true],
+      ['p99', '–', false],
+    ]);
+  });
+
   test('says when a percentile is only a bound', () => {
     const loads = [{ load: 'registers', ended: 1_000, ok: 975, failed: 25, dropped: 3, runningMs: 1, okPerSecond: 95 }];
     expect(shown({ requests, loads }).first).toContain('p99 ≥80.0ms dropped requests');
@@ -84,6 +94,12 @@ describe('the first screen', () => {
   });
 });
 
+test('a row of latencies has its name in the first column, which stays in view on a phone', () => {
+  const [table] = /aria-label="Latency">.*?<\/table>/s.exec(shown({}).body) ?? [''];
+  const names = [...table.matchAll(/<th scope="row".*?<\/th>/g)].map(([cell]) => wordsOf(cell).trim());
+  expect(names.slice(0, 2)).toEqual(['phase warmup', 'phase baseline']);
+});
+
 describe('charts', () => {
   test('a short stall stays short, although its percentiles were taken over five seconds', () => {
     const timeline = STEADY.timeline
@@ -109,6 +125,17 @@ describe('charts', () => {
     expect(series('Throughput by operation')).toEqual({ list: [10, 20], buy: [10, 20] });
     expect(series('Failures by operation')).toEqual({ buy: [0, 3] });
     expect(series('Slowest by operation')['buy']).toEqual([9, null]);
+  });
+
+  test('give a route the same colour for its users and for its requests', () => {
+    const course = { ok: [20, 40], failed: [0, 0], p50: [3, 3], p99: [9, 9], max: [9, 9] };
+    const routes = ['GET /orders', 'GET /cart'].map((name, at) => ({ load: `url${at + 1}`, name, isFixed: true }));
+    const operations = routes.toReversed().map(({ load }) => ({ ...course, load, operation: 'GET' }));
+    const users = routes.map(({ load }) => ({ load, counts: [1, 2] }));
+    const { charts } = shown({ routes, users, operationTimelines: { intervalMs: 1_000, operations } }).data;
+    const listColours = (title: string) =>
+      routes.map(({ name }) => charts.find((chart) => chart.title === title).series.find(({ label }) => label === name).colour);
+    expect(listColours('Concurrency')).toEqual(listColours('Throughput by operation'));
   });
 
   test('no two lines of one look the same', () => {
@@ -153,6 +180,34 @@ describe('the page of a comparison', () => {
       ['head', [11, 11, 11, 11, 11]],
     ]);
     expect(lines('Response time by percentile')).toHaveLength(2);
+  });
+
+  test('has no ratio beside a figure without a value', () => {
+    const few = runOf({ ...head.scenarios[0], requests: head.scenarios[0].requests.map((row) => ({ ...row, timed: 30 })) });
+    expect(wordsOf(renderComparisonPage([compareRuns(base, few)], [base, few]))).toContain('p99 – 1.10ms in the base');
+  });
+
+  test('names each cell of a row, because a phone wraps the row and hides the headings', () => {
+    const [row] = /<table class="wraps-rows">.*?<tbody>.*?<\/tr>/s.exec(page) ?? [''];
+    expect([...row.matchAll(/data-head="(.*?)"/g)].map(([, name]) => name).slice(0, 4)).toEqual([
+      'figure',
+      'base',
+      'head',
+      'change',
+    ]);
+  });
+
+  test('leaves the second in which the warm-up ends out of the distributions', () => {
+    const [scenario] = base.scenarios;
+    const timeline = scenario.timeline.map((second, at) => ({
+      ...second,
+      phase: 'baseline',
+      distribution: [at === 0 ? 40 : 30, 7],
+    }));
+    const run = runOf({ ...scenario, timeline, phases: [{ phase: 'warmup', startMs: 0, endMs: 500 }] });
+    const [, json] = /id="data">(.*?)<\/script>/.exec(renderComparisonPage([compareRuns(run, run)], [run, run]));
+    const chart = (JSON.parse(json) as PageData).charts.find(({ title }) => title === 'Response times');
+    expect(chart.series[0].values).toEqual([0, 1, 0]);
   });
 
   test('has bars to scale', () => {
