@@ -1,6 +1,5 @@
 // Finds a step that is too large to need a test, where a series has too few points for one.
 
-import { medianOf } from '../../../runtime/median.ts';
 import type { Trend } from '../../result/documents/trends.ts';
 import { type ChangePoint, MIN_SEGMENT } from '../statistics/change-points.ts';
 import { fisherGreater } from '../statistics/fisher.ts';
@@ -32,26 +31,4 @@ export function findPlainStep(series: Direction, values: readonly number[]): Cha
     return [{ at, p: Number(p.toPrecision(2)) }];
   }
   return [];
-}
-
-/** Separate runs of one commit have differed by up to 2.5 times, so a step of twice that is worth a look. */
-const NOTABLE_FACTOR = 5;
-
-/**
- * Returns the index from which the last points are far worse than the usual level before them, although no test has found that
- * change. It is only shown, and never fails `history`. A single point must also be the worst so far.
- */
-export function findRecentStep({ better, points, changes, exact }: Trend): number | undefined {
-  if (exact === true) return undefined;
-  const from = changes?.at(-1)?.at ?? 0;
-  const costs = points.slice(from).map(({ value }) => (better === 'higher' ? 1 / value : value));
-  // A series that was tested has no step before its last few points.
-  for (let at = changes === undefined ? 1 : Math.max(1, costs.length - MIN_SEGMENT + 1); at < costs.length; at++) {
-    const earlier = costs.slice(0, at);
-    const lowest = Math.min(...costs.slice(at));
-    if (at === costs.length - 1 && lowest <= Math.max(...earlier)) return undefined;
-    const usual = medianOf(earlier);
-    if (usual > 0 && lowest > NOTABLE_FACTOR * usual) return from + at;
-  }
-  return undefined;
 }

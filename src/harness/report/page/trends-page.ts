@@ -2,7 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
-import { findRecentStep } from '../../compare/trends/plain-step.ts';
+import { findJump } from '../../compare/trends/jump.ts';
 import { judgeStep } from '../../compare/trends/regressions.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
 import { describeGaps, listRemedies, outcomeBlock } from '../text/comparison/answers.ts';
@@ -83,8 +83,8 @@ function byInterest(series: readonly Trend[]): Trend[] {
 /** Returns the index of the first point of each new level. */
 function listSteps(trend: Trend): number[] {
   const tested = (trend.changes ?? []).map(({ at }) => at);
-  if (findLatestJump(trend).length === 0) return tested;
-  return [...tested, findRecentStep(trend) ?? trend.points.length - 1];
+  const jump = findJump(trend);
+  return jump === undefined ? tested : [...tested, jump.at];
 }
 
 interface Plots {

@@ -58,10 +58,7 @@ test.each([
 ])('beside an own rate named %s, a threshold on errors has a tick: %s', (name, hasTick) => {
   const texts = render({
     subjects: [],
-    thresholds: [
-      { metric: 'errors', threshold: 'rate<0.1', observed: 0, passed: true },
-      { metric: 'response_time', threshold: 'p(50)<100', observed: 1, passed: true },
-    ],
+    thresholds: [{ metric: 'errors', threshold: 'rate<0.1', observed: 0, passed: true }],
     ownMetrics: [{ kind: 'rate', load: 'registers', name, count: 10, passed: 5 }],
   });
   for (const text of Object.values(texts)) {

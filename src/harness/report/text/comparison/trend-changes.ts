@@ -1,11 +1,8 @@
 // Describes the changes of level in a history, and sums them up.
 
-import { medianOf } from '../../../../runtime/median.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { compareStep, judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
-import { findRecentStep } from '../../../compare/trends/plain-step.ts';
-import { judgeRecordedCost } from '../../../compare/figures/cost-rule.ts';
-import { compareRecorded } from '../../../compare/figures/request-counts.ts';
+import { findJump } from '../../../compare/trends/jump.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { type Change, QUANTITY_WORDS } from './change.ts';
@@ -14,7 +11,7 @@ import type { StepRow } from '../../../result/documents/recorded-rows.ts';
 
 const RECENT_RISE = { verdict: 'slower', isRecent: true } as const;
 
-/** Returns the changes of level, and the counts that jumped in the latest result. With --since, earlier changes are folded. */
+/** Returns the changes of level, and the jumps in the latest results. With --since, earlier changes are folded. */
 export function trendChanges({ series, since }: Trends): Change[] {
   return series.flatMap((trend, index) => {
     const steps = (trend.changes ?? []).map(({ at }, change): Change => {
@@ -31,41 +28,17 @@ export function trendChanges({ series, since }: Trends): Change[] {
 /** Returns the positions of the first points after the changes for the worse. */
 export function listWorsePoints(trend: Trend): number[] {
   const steps = (trend.changes ?? []).filter((_, change) => judgeStep(trend, change) === 'slower').map(({ at }) => at);
-  if (findLatestJump(trend).length === 0) return steps;
-  const isTime = trend.cost === undefined && trend.quantity === undefined;
-  return [...steps, (isTime ? findRecentStep(trend) : undefined) ?? trend.points.length - 1];
+  const jump = findJump(trend);
+  return jump === undefined ? steps : [...steps, jump.at];
 }
 
-/** A test needs three results after a change, but many failures or queries should show at once. */
 export function findLatestJump(trend: Trend): Change[] {
-  const { quantity, points, cost } = trend;
-  if (cost !== undefined) return findCostJump(trend, cost);
-  if (quantity === undefined) return findTimeJump(trend);
-  if (points.length < 2) return [];
-  const { base, head, verdict, reason } = compareRecorded(quantity, points.slice(-2, -1), points.slice(-1));
-  if (verdict !== 'slower') return [];
-  const note = `only the latest result shows it${reason === undefined ? '' : `, ${reason}`}`;
-  return [describeStep(trend, points.length - 1, { base, head, ...RECENT_RISE }, note)];
-}
-
-function findTimeJump(trend: Trend): Change[] {
-  const at = findRecentStep(trend);
-  if (at === undefined) return [];
-  const values = trend.points.map(({ value }) => value);
-  const levels = { base: medianOf(values.slice(trend.changes?.at(-1)?.at, at)), head: medianOf(values.slice(at)) };
-  const later = values.length - at;
+  const jump = findJump(trend);
+  if (jump === undefined) return [];
+  const { at, base, head, reason } = jump;
+  const later = trend.points.length - at;
   const note = `only the latest ${later === 1 ? 'result shows' : `${later} results show`} it`;
-  return [describeStep(trend, at, { ...levels, ...RECENT_RISE }, note)];
-}
-
-/** The cost is held against the highest of its earlier results, because the next result may differ as much as they did. */
-function findCostJump(trend: Trend, cost: NonNullable<Trend['cost']>): Change[] {
-  const earlier = trend.points.slice(trend.changes?.at(-1)?.at ?? 0).map(({ value }) => value);
-  const latest = earlier.pop();
-  if (latest === undefined || earlier.length === 0 || judgeRecordedCost(cost, Math.max(...earlier), latest) !== 'slower')
-    return [];
-  const levels = { base: medianOf(earlier), head: latest };
-  return [describeStep(trend, trend.points.length - 1, { ...levels, ...RECENT_RISE }, 'only the latest result shows it')];
+  return [describeStep(trend, at, { base, head, ...RECENT_RISE }, reason === undefined ? note : `${note}, ${reason}`)];
 }
 
 function describeStep(

@@ -1,13 +1,6 @@
 // Describes the verdicts of a scenario, with evidence.
 
-import {
-  CHECK_FAILED,
-  isAboutFailures,
-  isAboutNodes,
-  loadsWithCheck,
-  nameOfChecks,
-  promiseWords,
-} from '../../../result/evidence.ts';
+import { CHECK_FAILED, isAboutNodes, loadsWithCheck, nameOfChecks, promiseWords } from '../../../result/evidence.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED } from '../../../result/parts/subjects.ts';
@@ -17,7 +10,6 @@ import { type Marker, type Row, type Table, textColumn } from '../layout/block.t
 import { quoteSentence, quoteLink } from '../layout/phrase.ts';
 import { shownThresholds } from './threshold-table.ts';
 import { showVerdict } from '../../../result/shown-verdict.ts';
-import { findSpoiled } from '../../../verdict/lateness.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
 type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
@@ -88,26 +80,13 @@ export function verdictTable(verdicts: readonly ShownVerdict[], violationHref?: 
 function showSpeed(scenario: ScenarioResult): ShownVerdict {
   const { fast } = scenario.verdicts;
   const unjudged = fast === 'passed' ? shownThresholds(scenario).filter(({ isUnjudged }) => isUnjudged).length : 0;
-  const show = (verdict: Verdict, reason: string): ShownVerdict => {
-    const words = [reason, ...successWords(scenario)].join('; ');
-    return { question: 'fast?', verdict, ...VERDICT_MARKS[verdict], words };
-  };
-  if (unjudged > 0)
-    return show('unknown', `${plural(unjudged, 'threshold')} undecided, for the reasons given with the exit code`);
-  const gap = fast === 'passed' ? describeUncheckedSpeed(scenario) : undefined;
-  return gap === undefined ? show(fast, fastWords(scenario)) : show('unchecked', gap);
+  if (unjudged === 0) return { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) };
+  const words = [
+    `${plural(unjudged, 'threshold')} undecided, for the reasons given with the exit code`,
+    ...successWords(scenario),
+  ].join('; ');
+  return { question: 'fast?', verdict: 'unknown', ...VERDICT_MARKS.unknown, words };
 }
-
-/** Says why the thresholds that held are no evidence of speed. Undefined if they are. */
-export function describeUncheckedSpeed(scenario: ScenarioResult): string | undefined {
-  // The times of a late run count only if a threshold on them has held in spite of the delay.
-  const relevant = scenario.lateness === undefined ? scenario.thresholds : findSpoiled(scenario);
-  const ofSpeed = relevant.filter((each) => !isAboutFailures(each));
-  if (ofSpeed.length === 0) return NOT_ABOUT_SPEED;
-  return ofSpeed.every(({ unsampled }) => unsampled) ? 'no threshold on times or rates had any samples' : undefined;
-}
-
-const NOT_ABOUT_SPEED = 'no threshold is about times or rates';
 
 function fastWords(scenario: ScenarioResult): string {
   const { verdicts } = scenario;
@@ -121,10 +100,10 @@ function fastWords(scenario: ScenarioResult): string {
     passed: empty === 0 ? held : `${number - empty} of ${number} thresholds held, and ${empty} had no samples`,
     failed: number === 1 ? 'its threshold did not hold' : `${missed} of ${number} thresholds did not hold`,
     unknown: `too little evidence to decide ${open} of ${number} thresholds; their notes say what is missing`,
-    unchecked: number === 0 ? unjudgedWords(scenario) : NOT_ABOUT_SPEED,
+    unchecked: number === 0 ? unjudgedWords(scenario) : 'no threshold is about times or rates',
     invalid: 'its numbers must not be used, for the reasons given under INVALID',
   };
-  return words[verdicts.fast];
+  return [words[verdicts.fast], ...successWords(scenario)].join('; ');
 }
 
 function unjudgedWords({ status }: ScenarioResult): string {
