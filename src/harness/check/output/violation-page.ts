@@ -19,6 +19,7 @@ section { border-top: 1px solid var(--line); padding: 1.4rem 0 1rem; } p { margi
 .badge { color: var(--paper); border-radius: 4px; padding: .1rem .5rem; margin-right: .4rem; font-size: .9rem; background: var(--doubt); }
 .badge.violated, .badge.refused { background: var(--bad); color: var(--on-bad); } .badge.valid { background: var(--good); }
 .dim { color: var(--dim); } .why { font-size: 1.05rem; font-weight: 600; margin: 1rem 0 .6rem; } .picture { overflow-x: auto; margin: .6rem 0; }
+@media (width < 700px) { svg { zoom: .82; } }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; font-size: 13px; } summary { cursor: pointer; }
 svg { display: block; } svg text { font: 13px system-ui, sans-serif; fill: var(--ink); }
 .lane { stroke: var(--line); } .ok { fill: var(--ok); } .unknown, .fail { fill: var(--open); stroke: var(--dim); } .stuck { fill: var(--bad); } svg .on-stuck { fill: var(--on-bad); font-weight: 600; }
