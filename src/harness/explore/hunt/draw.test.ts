@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { aimsAtLeader } from '../../faults/scheduling/begin-fault.ts';
-import { etcd, external, processes, reference } from '../../scenario/scenario.ts';
+import { containers, etcd, external, processes, reference } from '../../scenario/scenario.ts';
 import { choicesFor } from './choices.ts';
 import { drawPlan } from './draw.ts';
 import { variantOf } from './search-space.ts';
@@ -150,4 +150,20 @@ test('faults on requests are drawn by default', () => {
   const plans = plansOf(space);
   expect(kindsOf(plans)).toEqual(expect.arrayContaining(['dead-connections', 'error-status', 'lost-response']));
   expect(plans.slice(0, 30).flatMap((plan) => space.problem(plan) ?? [])).toEqual([]);
+});
+
+test.for([
+  ['partition', undefined, 'both'],
+  ['partition', 'combined', 'combined'],
+  ['crash', 'both', 'combined'],
+])('a try with a %s of three containers, whose scenario has the passes %s, gets %s', ([kind, passes, expected]) => {
+  const image = { image: 'shop', port: 80 };
+  const workload = { kind: 'http', url: '/orders', service: 'api' };
+  const target = createHuntTarget({
+    system: containers({ api: image, queue: image, worker: image }),
+    loads: { orders: { executor: 'constant-vus', vus: 1, duration: '40s', workload } },
+    passes,
+  });
+  const [plan] = plansOf(searchSpaceFor(target, { kinds: [kind] }), 1);
+  expect(variantOf(target, plan).passes).toBe(expected);
 });
