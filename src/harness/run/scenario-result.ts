@@ -32,7 +32,7 @@ import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
 import type { MemberResources } from '../result/parts/members.ts';
-import { type InvalidKind, isAboutFailures } from '../result/evidence.ts';
+import type { InvalidKind } from '../result/evidence.ts';
 import type {
   MemberFailure,
   CheckedOperations,
@@ -57,7 +57,13 @@ import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { withoutOutlasting } from '../verdict/script-reasons.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
-import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInput } from '../verdict/lateness.ts';
+import {
+  dependsOnTiming,
+  findSpoiled,
+  judgeGenerators,
+  judgeGeneratorsOfScript,
+  type LatenessInput,
+} from '../verdict/lateness.ts';
 import { asRequests } from '../load/statistics/figures/flow-figures.ts';
 import { observeDrainTime } from '../observe/ledger/ledger-findings.ts';
 import type { ThresholdExpression } from '../options/threshold-expression.ts';
@@ -335,14 +341,11 @@ function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
   return { rate: knee, exact: outcome === 'found' || outcome === 'below-first-step' };
 }
 
-/**
- * Returns the verdict `fast`. The verdict is 'unchecked' if the only thresholds that passed are limits on failures, because few
- * failures do not prove speed.
- */
+/** Returns the verdict `fast`. Only a time or a rate with samples proves speed. Few failures or little memory do not. */
 export function judgeSpeed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
   if (thresholds.some(({ passed, undecided }) => !passed && undecided !== true)) return 'failed';
   if (thresholds.some(({ undecided }) => undecided)) return 'unknown';
-  return thresholds.some((result) => !isAboutFailures(result)) ? 'passed' : 'unchecked';
+  return thresholds.some((result) => dependsOnTiming(result) && result.unsampled !== true) ? 'passed' : 'unchecked';
 }
 
 /** Annotates a violation with its time and with the active or nearest fault. */

@@ -65,7 +65,8 @@ export function wasBlockedDuring(
   });
 }
 
-function dependsOnTiming({ metric, threshold, passed, script }: ThresholdResult): boolean {
+/** Whether a threshold is about a time or a rate. */
+export function dependsOnTiming({ metric, threshold, passed, script }: ThresholdResult): boolean {
   if (script !== undefined) return script.type === 'trend' || (script.type === 'counter' && /^\s*rate\b/.test(threshold));
   const name = metricNameOf(metric);
   if (isTime(name) || RATES.has(name)) return true;

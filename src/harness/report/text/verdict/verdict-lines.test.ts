@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { judgeSpeed } from '../../../run/scenario-result.ts';
 import { decide } from '../../../verdict/decide.ts';
 import { describeWarnings } from './reason-sentences.ts';
 import { verdictsOf } from './verdict-lines.ts';
@@ -63,7 +64,8 @@ test.each([
 function showHeld(threshold: object, lateness?: string[]): string[] {
   const thresholds = [{ passed: true, aborted: false, observed: 0, ...threshold }];
   const measured = { ...sampleRun().scenarios[0], thresholds, lateness };
-  const scenario = { ...measured, reasons: decide(measured) };
+  const verdicts = { ...measured.verdicts, fast: judgeSpeed(thresholds) };
+  const scenario = { ...measured, verdicts, reasons: decide(measured) };
   const [{ symbol, words }] = verdictsOf(scenario);
   return [`${symbol} ${words.split(';')[0]}`, ...describeWarnings(scenario)];
 }
@@ -80,6 +82,13 @@ test('a late run that kept a limit on its times says why that counts', () => {
     '✓ its threshold held',
     'the thresholds held, although the times may include delays of the load generator: it was late',
   ]);
+});
+
+test.for([
+  ['counter{name:oversold}', 'count<1'],
+  ['memory', 'max<100MB'],
+])('a limit on %s alone gives no tick for speed', ([metric, threshold]) => {
+  expect(showHeld({ metric, threshold })).toEqual(['– no threshold is about times or rates']);
 });
 
 test('thresholds without samples give no tick', () => {

@@ -96,11 +96,12 @@ function fastWords(scenario: ScenarioResult): string {
   const number = thresholds.length;
   const empty = thresholds.filter(({ unsampled }) => unsampled).length;
   const held = number === 1 ? 'its threshold held' : `all ${number} thresholds held`;
+  const withoutSpeed = empty === 0 ? 'no threshold is about times or rates' : 'no threshold on times or rates had any samples';
   const words = {
     passed: empty === 0 ? held : `${number - empty} of ${number} thresholds held, and ${empty} had no samples`,
     failed: number === 1 ? 'its threshold did not hold' : `${missed} of ${number} thresholds did not hold`,
     unknown: `too little evidence to decide ${open} of ${number} thresholds; their notes say what is missing`,
-    unchecked: number === 0 ? unjudgedWords(scenario) : 'no threshold is about times or rates',
+    unchecked: number === 0 ? unjudgedWords(scenario) : withoutSpeed,
     invalid: 'its numbers must not be used, for the reasons given under INVALID',
   };
   return [words[verdicts.fast], ...successWords(scenario)].join('; ');
