@@ -19,7 +19,7 @@ import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { observedText, labelThresholds, warmUpWarning } from './threshold-table.ts';
 import { describeNoProgress, describeOutage, describeStillSlow, describeSubjectReason } from './subject-sentences.ts';
 import { checkedWords } from './verdict-lines.ts';
-import { findSpoiled } from '../../../verdict/lateness.ts';
+import { dependsOnTiming } from '../../../verdict/lateness.ts';
 import { theLoad } from '../../../result/shown-names.ts';
 
 /** Returns a sentence for each warning. Warnings do not fail the run. */
@@ -202,7 +202,8 @@ function describeWork({ kind, entry: at }: ReasonOf<'unfinished-work'>, { ledger
 /** In a k6 script, a search or `bench`, a threshold that has held stands, because a late generator only makes the times longer. */
 function describeLateness(scenario: ScenarioResult): string {
   const problem = scenario.lateness?.[0];
-  if (scenario.verdicts.fast === 'passed' && findSpoiled(scenario).length > 0)
+  const ofSpeed = scenario.thresholds.filter(dependsOnTiming);
+  if (ofSpeed.length > 0 && ofSpeed.every(({ passed }) => passed))
     return `the thresholds held, although the times may include delays of the load generator: ${problem}`;
   return `the times and rates of this run are unreliable: ${problem}`;
 }
